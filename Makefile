@@ -22,7 +22,7 @@ gotest := scripts/ci/gotest
 # The packages that have command scripts.
 scripted := $(patsubst %/testdata/script,./%,$(wildcard cmd/testdata/script cmd/*/testdata/script))
 # The packages in which most goroutines share memory.
-concurrent := ./localcluster/server ./localcluster/server/consensus ./internal/proxy ./ops ./ops/watch ./ops/wire/relay \
+concurrent := ./internal/server ./internal/server/consensus ./internal/proxy ./ops ./ops/watch ./internal/wire/relay \
 	./recipes ./recipes/lease ./recipes/pool ./recipes/queue ./recipes/runner ./shell
 # Prints the headings and the targets of the makefiles that follow it.
 list_targets := awk -F ':.*\#\# ' '/^\#\# / { print gap substr($$0, 4) ":"; gap = "\n" } /^[a-z0-9.-]+:.*\#\# / { printf "  %-20s%s\n", $$1, $$2 }'
@@ -66,12 +66,12 @@ mutants: ## break each of the main promises in the source, and check that its te
 
 docs: ## rewrite the tables of the manual that come from the code
 	go test ./cmd -run TestDocs -update
-	go test ./ops/doctor -run TestDocs -update
+	go test ./internal/ops/doctor -run TestDocs -update
 
 update: ## rewrite the expected output of the scripts, transcripts and screens; look at what changed
 	go test $(scripted) -run TestScript -update
 	go test ./scripts/e2e/manual -run TestTranscripts -update
-	ZOOCTL_UPDATE_SCREENS=yes go test -count=1 -skip '^TestScript$$' ./cmd/admin ./cmd/browse ./cmd/repl ./cmd/work
+	ZOOCTL_UPDATE_SCREENS=yes go test -count=1 -skip '^TestScript$$' ./cmd/internal/admin ./cmd/internal/browse ./cmd/internal/repl ./cmd/internal/work
 
 tools: ## install what CI needs: Apache ZooKeeper, other clients, linters
 	scripts/ci/install.sh

@@ -6,19 +6,19 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/admin"
-	"github.com/zooctl/zooctl/cmd/browse"
-	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/cluster"
-	"github.com/zooctl/zooctl/cmd/coord"
+	"github.com/zooctl/zooctl/cmd/internal/admin"
+	"github.com/zooctl/zooctl/cmd/internal/browse"
+	"github.com/zooctl/zooctl/cmd/internal/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cluster"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
-	"github.com/zooctl/zooctl/cmd/repl"
-	"github.com/zooctl/zooctl/cmd/work"
-	"github.com/zooctl/zooctl/cmd/zkcli"
-	"github.com/zooctl/zooctl/cmd/znode"
+	"github.com/zooctl/zooctl/cmd/internal/coord"
+	"github.com/zooctl/zooctl/cmd/internal/repl"
+	"github.com/zooctl/zooctl/cmd/internal/work"
+	"github.com/zooctl/zooctl/cmd/internal/zkcli"
+	"github.com/zooctl/zooctl/cmd/internal/znode"
 )
 
 // builtinCatalog lists the commands of this package, except help, which newRoot always adds.

@@ -29,7 +29,7 @@ var allowedImports = map[string][]string{
 }
 
 var commandGroups = []string{
-	"cmd/admin", "cmd/browse", "cmd/cluster", "cmd/coord", "cmd/repl", "cmd/work", "cmd/zkcli", "cmd/znode",
+	"cmd/internal/admin", "cmd/internal/browse", "cmd/internal/cluster", "cmd/internal/coord", "cmd/internal/repl", "cmd/internal/work", "cmd/internal/zkcli", "cmd/internal/znode",
 }
 
 // isLogic reports whether pkg is an internal package that must not depend on command-line parsing.
@@ -58,7 +58,7 @@ func layerOf(pkg string) string {
 }
 
 func isTestHelper(pkg string) bool {
-	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "internal/testutil", "ops/wire/wiretest")
+	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "internal/testutil", "internal/wire/wiretest")
 }
 
 // brokenRule returns the rule that forbids pkg to import imp, or "" if the import is allowed. Packages of this module
@@ -66,7 +66,7 @@ func isTestHelper(pkg string) bool {
 func brokenRule(pkg, imp string) string {
 	from, to := layerOf(pkg), layerOf(imp)
 	_, ours := allowedImports[to]
-	declares := imp == "cmd/cli" || within(imp, "github.com/spf13/cobra")
+	declares := imp == "cmd/internal/cli" || within(imp, "github.com/spf13/cobra")
 
 	switch {
 	case ours && from != to && !slices.Contains(allowedImports[from], to):
@@ -75,7 +75,7 @@ func brokenRule(pkg, imp string) string {
 		return "only cmd may import the command groups"
 	case declares && (from != "cmd" || isLogic(pkg)):
 		return "logic packages must not depend on the command line"
-	case within(pkg, "localcluster/server") && ours && to != "internal" && !within(imp, "localcluster/server", "ops/wire"):
+	case within(pkg, "internal/server") && ours && to != "internal" && !within(imp, "internal/server", "internal/wire"):
 		return "the server shares only the protocol with the client"
 	}
 	return ""
@@ -126,16 +126,16 @@ func TestLayerRulesRejectForbiddenImports(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{
 		{"internal/zk/leasetime", "ops"},
-		{"internal/zk/leasetime", "ops/wire"},
+		{"internal/zk/leasetime", "internal/wire"},
 		{"ops", "recipes"},
 		{"recipes/queue", "localcluster"},
 		{"shell", "ops"},
-		{"cmd/coord", "cmd/work"},
-		{"cmd/internal/data/mutation", "cmd/cli"},
+		{"cmd/internal/coord", "cmd/internal/work"},
+		{"cmd/internal/data/mutation", "cmd/internal/cli"},
 		{"cmd/internal/data/mutation", "github.com/spf13/cobra"},
-		{"cmd/znode/internal/grep", "cmd/cli"},
-		{"localcluster/server", "ops"},
-		{"localcluster/server", "internal/proxy"},
+		{"cmd/internal/znode/internal/grep", "cmd/internal/cli"},
+		{"internal/server", "ops"},
+		{"internal/server", "internal/proxy"},
 		{"ops", "internal/proxy/traffic"},
 	} {
 		if brokenRule(c[0], c[1]) == "" {

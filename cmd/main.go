@@ -7,11 +7,11 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/sys/reexec"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/ops/reexec"
 )
 
 // Main runs zooctl and returns its exit status. Only package main exits.

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/server"
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/internal/sys/dirfiles"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
-	"github.com/zooctl/zooctl/localcluster/server"
 )
 
 // apacheEngine is the engine that runs Apache ZooKeeper on the locally installed Java.

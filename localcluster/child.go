@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/ops/reexec"
+	"github.com/zooctl/zooctl/internal/sys/reexec"
 )
 
 const (

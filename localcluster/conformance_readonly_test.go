@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testport"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 )
 
 // Clients use the four-letter command "isro" to find a writable server. If read-only mode is enabled, the server must

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // conformanceCluster is a three-server cluster that is expected to behave like Apache ZooKeeper 3.8.0.

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/internal/server"
 )
 
 // embeddedEngine is the engine that runs zooctl's built-in server.

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/internal/server"
 )
 
 // nodeConfig is the configuration that an engine needs to run one server.

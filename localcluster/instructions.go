@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/internal/server"
 )
 
 // instruction is a request from the supervisor to an embedded server. It is sent as a JSON line on the

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/server"
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/localcluster/server"
 )
 
 // CutOptions are the options of [Cluster.Isolate] and [Cluster.Partition].

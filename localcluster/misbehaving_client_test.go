@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/raw"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // misbehavingClient sends the same bytes repeatedly, and reads no replies.

@@ -14,10 +14,10 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"github.com/zooctl/zooctl/internal/server"
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/localcluster/server"
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/internal/text/hints"
-	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 )
 
 const (

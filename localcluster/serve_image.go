@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 
 // inServerImage reports whether this process runs in the server image, whose Containerfile sets the variable.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 )
 
 func TestImageVariablesMustMatchTheConfiguration(t *testing.T) {

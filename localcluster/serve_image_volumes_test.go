@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/server"
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/localcluster/server"
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 
 func TestOnlyDataVolumesOfOtherImagesAreRecognized(t *testing.T) {

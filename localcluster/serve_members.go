@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/server"
 	"github.com/zooctl/zooctl/internal/text/hints"
-	"github.com/zooctl/zooctl/localcluster/server"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/auth/keystore"
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 	"github.com/zooctl/zooctl/internal/zk/serverline"
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/internal/auth/keystore"
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 )
 
 // tlsConfig returns the TLS configuration for the secure client port. It fails if a store cannot be loaded,

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 )
 
 // limitTLS restricts the secure port to the configured versions and cipher suites.

@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"sync/atomic"
 
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 )
 
 // loadedTLS holds the last good TLS configuration, and the contents of the key store and trust store at the

@@ -3,7 +3,7 @@ package ops
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // ACL is one entry of a znode's access control list. [ParseACL] reads one from text.

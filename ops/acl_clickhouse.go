@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // CheckACL fails with [ErrInvalidACL] if the servers might accept acl but store a different list. ClickHouse

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // ACLNames reports whether ACL entry e applies to the identity id. The entry must have the same scheme, and

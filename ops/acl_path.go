@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // pathACL is the ACL of a znode, as far as it is visible to the session.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 func TestParseACLAcceptsZooKeeperSyntax(t *testing.T) {

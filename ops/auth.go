@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // AddAuth adds an identity to the session, without waiting for confirmation. If the server rejects the

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/auth/keystore"
-	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 )
 
 // KeyStore names the files of a key store or a trust store: PEM, PKCS12 or JKS.

@@ -3,7 +3,7 @@ package ops
 import (
 	"strings"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Identities returns an ACL entry with all permissions for each digest identity of the session. For other

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // SchemeSASL is the scheme of identities that authenticate with SASL DIGEST-MD5.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // WhoAmI returns the identities that the server associates with this session, including the client's IP

@@ -3,8 +3,8 @@ package ops_test
 import (
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 // behindProxy opens a second session to the server of the given connection, through a proxy that injects the faults

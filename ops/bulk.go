@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Want selects the parts of each znode that [Conn.ReadAll] reads.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/deletion"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // The limits of the transactions that delete many znodes.

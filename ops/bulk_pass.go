@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Batch limits for a readPass. A batch is either one multiRead or several requests in one socket write.

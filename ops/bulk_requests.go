@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // readRequest returns a request that reads one znode.

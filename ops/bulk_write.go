@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // maxBatchBytes limits the size of each request in a bulk operation, so that it does not delay other clients

@@ -18,10 +18,10 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/sys/dns"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Default values for the timeouts in [Config].

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // MaxRequest is the default value of jute.maxbuffer, the maximum length of a request in bytes. A server

@@ -3,8 +3,8 @@ package ops
 import (
 	"context"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // dryRunRecorder simulates the server's replies to writes during a dry run. All znode writes succeed, with

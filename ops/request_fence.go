@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Fence returns a context whose writes succeed only while the given lock znodes exist, along with any locks

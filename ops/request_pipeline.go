@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // FreshChildren pipelines Sync and Children, to get an up-to-date child list in one round trip.

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // safeWriteBytes is a request size that is too small to exceed any practical jute.maxbuffer.

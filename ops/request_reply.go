@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // replyClass classifies a reply code by whether the request was executed and whether it may be retried.

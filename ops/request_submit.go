@@ -8,9 +8,9 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const setACLAgain hints.Hint = "the ACL of {path} has just changed, and a new znode keeps the old one: {reason}; run `zooctl acl set -r {path} ENTRY` again"

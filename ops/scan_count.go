@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Count returns the number of znodes below path. It takes one request, or a walk on servers before 3.6.

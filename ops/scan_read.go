@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // readZnodes reads the fields that s.opts selects, and returns the znodes in the same order. If the values

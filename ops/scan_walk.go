@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Entry is one znode of a listing.

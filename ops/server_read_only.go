@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // With readonlymode.enabled, a server without a quorum still serves reads to clients that opt in. Such a

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // errSessionReplaced means that the server opened a new session instead of resuming the old one, as ClickHouse

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // expiryState tracks how much of the session timeout may have elapsed on the servers.

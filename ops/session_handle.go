@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // SessionHandle contains everything that another process needs to close a session. Treat it like a password.

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 var errLocalSession = errtext.New(wire.CodeEphemeralOnLocalSession,

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // schedulePing sends a ping every heartbeat interval until the connection is closed. elapsed is the part of

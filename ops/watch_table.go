@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // watchKind distinguishes data, exists and child watches, which a setWatches request lists separately.

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // ErrMissed means that a [Tail] has stopped reporting changes, because it was closed, lost its connection or

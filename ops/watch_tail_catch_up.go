@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops/internal/catchup"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // catchUpHook lets a Tail be passed to [catchup.Of] without an exported field or method.

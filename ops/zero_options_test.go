@@ -10,15 +10,15 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/ops/doctor"
+	"github.com/zooctl/zooctl/internal/ops/load"
+	"github.com/zooctl/zooctl/internal/ops/mirror"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/doctor"
 	"github.com/zooctl/zooctl/ops/health"
-	"github.com/zooctl/zooctl/ops/load"
-	"github.com/zooctl/zooctl/ops/mirror"
 	"github.com/zooctl/zooctl/ops/watch"
 )
 

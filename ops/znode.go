@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Any matches any version of a znode.

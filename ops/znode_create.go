@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // CreateOptions select the kind of a new znode.

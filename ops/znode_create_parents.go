@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // maxCreateAttempts limits the retries when other clients keep deleting the parents.

@@ -3,7 +3,7 @@ package ops
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Op is one operation of [Conn.Multi].

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // hidePlaceholders removes placeholders from each znode's child list and child count. A placeholder is a

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/quotadata"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // ErrNested means that there is another quota above or below the znode.

@@ -3,7 +3,7 @@ package ops
 import (
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Stat is the metadata of a znode.

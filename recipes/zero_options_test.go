@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/recipes/react"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/counter"
 	"github.com/zooctl/zooctl/recipes/pool"
-	"github.com/zooctl/zooctl/recipes/react"
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 

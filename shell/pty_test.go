@@ -21,9 +21,9 @@ import (
 
 	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 func TestMain(m *testing.M) {

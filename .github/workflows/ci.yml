@@ -116,7 +116,7 @@ jobs:
       - run: git config --system --add safe.directory '*' # 'go build' reads the revision
       - run: make test
       - name: All tiers of the packages that make raw system calls
-        run: make test run=. pkg='./recipes/runner/... ./recipes/hold ./internal/sys/...'
+        run: make test run=. pkg='./recipes/runner/... ./internal/recipes/hold ./internal/sys/...'
   systems:
     strategy:
       fail-fast: false

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/relay"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/relay"
 )
 
 const configPath = "/zookeeper/config"

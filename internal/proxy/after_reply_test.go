@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 )
 
 func TestExpireAfterEndsOnlyTheIdleSessionThatGotTheReply(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/relay"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/relay"
 )
 
 // connection handles one client connection, by implementing [relay.Handler]. It decodes each frame, applies

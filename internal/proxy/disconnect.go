@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/proxy/fault"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // settleTime is how long a disconnect or expire-after fault leaves the connection open after the reply. Requests and

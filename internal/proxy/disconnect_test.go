@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 )
 
 func TestSessionSurvivesInjectedDisconnect(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/proxy/fault"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // expiryXid identifies the closeSession request that the proxy sends for an expire-after fault.

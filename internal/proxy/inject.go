@@ -5,8 +5,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/relay"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/relay"
 )
 
 // injectOnRequest applies the part of a fault rule that acts before the request reaches the server.

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/internal/testutil/must"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 )
 
 // pipelineCreates sends a create request for each name without waiting for replies. The xids are 1, 2 and so on.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/wire/relay"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
 // requestOverhead is the number of bytes by which a request may exceed the maximum value size.

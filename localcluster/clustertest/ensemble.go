@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/sys/reexec"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/reexec"
 )
 
 // Ensemble is a ZooKeeper ensemble that is removed when its test finishes. Its methods wait until their

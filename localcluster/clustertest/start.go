@@ -28,8 +28,8 @@ package clustertest
 import (
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/server"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
-	"github.com/zooctl/zooctl/localcluster/server"
 )
 
 // Start runs n embedded servers for the duration of the test and returns their connection string.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // missingPerms returns the permissions that an ACL does not grant to the session. If the digest identities

@@ -7,9 +7,9 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // writeBatch creates and updates the znodes of a batch. It updates the ACLs of existing znodes first, because the

@@ -8,9 +8,9 @@ import (
 	"path"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/ops/folder"
+	"github.com/zooctl/zooctl/internal/ops/sequence"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/folder"
-	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
 // comparison is the result of comparing one znode: the planned task and the znode's current state.

@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/sequence"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/sequence"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Counters holds a znode's sequence counter and data version. Clients may rely on them, but a new znode

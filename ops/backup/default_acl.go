@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/parentacl"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/inherit"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // withMappedACL returns n with the ACL that the source or the connection's settings give it. If that depends on the

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ops/jsondiff"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/jsondiff"
 	"github.com/zooctl/zooctl/ops/watch"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Description describes how a znode differs between two trees.

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // ErrUnstable reports that an export found no consistent state, because clients kept changing the subtree.

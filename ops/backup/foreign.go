@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // foreignFormatRegexp matches the start of a JSON object whose keys are znode paths. The third-party backup

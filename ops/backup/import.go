@@ -8,10 +8,10 @@ import (
 	"hash/maphash"
 	"io"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Errors that reject an import. Test for them with errors.Is.

@@ -10,11 +10,11 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/ops/sequence"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/sequence"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // DefaultMaxAdvance is the default limit on the steps that a plan spends on advancing [Counters].

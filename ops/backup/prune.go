@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // findZnodesToPrune finds the znodes that exist at the destination but not in the source. It keeps the

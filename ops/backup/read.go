@@ -15,9 +15,9 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // maxRecordSizeFactor is the maximum record size as a multiple of the maximum value size. JSON escaping alone can

@@ -10,11 +10,11 @@ import (
 	"os"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/sequence"
 	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/sequence"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const spoolBufferBytes = 64 << 10

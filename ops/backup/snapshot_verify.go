@@ -6,9 +6,9 @@ import (
 	"errors"
 	"iter"
 
+	"github.com/zooctl/zooctl/internal/ops/sequence"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
 // verify looks for the changes up to s.zxid that have sent no event. It pins the znodes that had one.

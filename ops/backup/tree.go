@@ -10,12 +10,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ops/folder"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/internal/inherit"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Tree is a subtree that can be read several times: a [Subtree] of an ensemble, a [File] or a [Folder].

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/ops/quorum"
 	"github.com/zooctl/zooctl/internal/sys/dns"
-	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // origin records where a target's address came from.

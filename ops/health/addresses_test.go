@@ -17,11 +17,11 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // roundRobin returns a handler that forwards each connection to the next server, like a load balancer.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/internal/quorum"
+	"github.com/zooctl/zooctl/internal/ops/quorum"
 )
 
 const (

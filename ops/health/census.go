@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ops/quorum"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // nonVotingFollowers is the metric for how many SyncedFollowers are not in the member list. It exists since

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/ops/internal/quorum"
+	"github.com/zooctl/zooctl/internal/ops/quorum"
 )
 
 // Unasked returns the number of ensemble members that were not queried.

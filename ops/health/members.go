@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ops/quorum"
 	"github.com/zooctl/zooctl/internal/zk/serverline"
-	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // configPath is the znode in which the servers keep the members of the ensemble.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/quorum"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // Picture is an analysed [Sample]. It has one entry per server instead of one per address, and includes the

@@ -10,10 +10,10 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // setPermissions sets the permissions of world:anyone on a znode.

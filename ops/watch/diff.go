@@ -10,7 +10,7 @@ import (
 	"github.com/aymanbagabas/go-udiff/lcs"
 	"github.com/rogpeppe/go-internal/diff"
 
-	"github.com/zooctl/zooctl/ops/internal/jsondiff"
+	"github.com/zooctl/zooctl/internal/ops/jsondiff"
 )
 
 // Diff describes the changes from one value to another, with a line for each removed ("-") or added ("+")

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Each process names its znode with a UUID, because other libraries and zooctl status expect one. It is a

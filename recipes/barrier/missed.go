@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // A [Meeting] admits processes in groups called rounds, and stores only the highest admitted sequence number.

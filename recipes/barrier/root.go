@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // createBarrier creates the znode at path, unless it exists. A named round gets the ACL of its parent if that

@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/container"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )

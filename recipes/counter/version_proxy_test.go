@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // startVersionOffsetProxy starts a proxy and returns its address. The proxy adds offset to the znode versions in

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // This file prevents an ABA problem. While a worker is stalled, its task can be canceled, resubmitted under

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // This file prevents priority inversion. A worker is assigned more tasks than it has slots, so that it need

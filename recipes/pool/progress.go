@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // A result is the only proof that a task has succeeded, and users prune results. The dispatcher therefore removes

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/owned"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )

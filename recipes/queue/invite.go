@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // A consumer that leaves the wait queue wakes only its successor, so a burst of items would start one at a time. A

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/zooctl/zooctl/ops/reexec"
+	"github.com/zooctl/zooctl/internal/sys/reexec"
 )
 
 func TestMain(m *testing.M) {

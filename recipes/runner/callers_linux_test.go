@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/zooctl/zooctl/shell/ptytest"
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 )
 
 // reportForeground is a job that prints whether it has the terminal.

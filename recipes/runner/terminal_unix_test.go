@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/zooctl/zooctl/shell/ptytest"
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 )
 
 // A command started by Run must be able to read from the terminal, even if its stdout is a pipe. After the command

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/reexec"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/reexec"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 

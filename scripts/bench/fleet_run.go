@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/meter"
-	"github.com/zooctl/zooctl/ops/wire/relay"
+	"github.com/zooctl/zooctl/internal/wire/relay"
 )
 
 // fleetOperations is the number of operations over which a fleet's load is averaged.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // task is one request that the load generator sends.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/raw"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // rawSession is a minimal protocol client. It sends no pings and does not retry or reconnect by itself.

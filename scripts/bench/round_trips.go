@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/meter"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/relay"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/relay"
 )
 
 // countedRoundTrip is the simulated round-trip time of the benchmarks that count round trips. It is long, so that

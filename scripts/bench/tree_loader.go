@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // send writes one request without waiting for the reply.

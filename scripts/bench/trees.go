@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // treeWidth is the number of children of each parent in a measured subtree.

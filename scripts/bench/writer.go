@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 const (

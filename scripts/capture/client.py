@@ -1,4 +1,4 @@
-"""Does with kazoo whatever it can do of what ops/wire knows.
+"""Does with kazoo whatever it can do of what internal/wire knows.
 
 Usage: client.py SERVER. A byte on standard output asks for the connection to be cut.
 """

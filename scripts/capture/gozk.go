@@ -9,7 +9,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// runGoZookeeper exercises the operations that both go-zookeeper/zk and ops/wire support.
+// runGoZookeeper exercises the operations that both go-zookeeper/zk and internal/wire support.
 func runGoZookeeper(ctx context.Context, p *proxy) error {
 	states := make(chan zk.State, 100) // large enough that the callback never blocks
 	c, _, err := zk.Connect([]string{p.addr()}, 10*time.Second, zk.WithLogInfo(false), zk.WithEventCallback(func(e zk.Event) { states <- e.State }))

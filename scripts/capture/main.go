@@ -1,5 +1,5 @@
 // Command capture records the frames that go-zookeeper and kazoo exchange with a real Apache ZooKeeper, as
-// test data for ops/wire:
+// test data for internal/wire:
 //
 //	go run ./scripts/capture PYTHON DIRECTORY
 //

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/raw"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // frameTimeout limits the wait for one frame. A timeout is blamed on an overloaded server, and is not

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // outcomeLog records the replies and watch events of a sequence, with one line of text per step. Ensembles

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/internal/testutil/raw"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // ensemble is a running ensemble under comparison: either zooctl's embedded servers or Apache ZooKeeper.

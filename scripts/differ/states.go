@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 )
 
 // describeServerState returns lines of text for comparing the state that the random request sequences do not

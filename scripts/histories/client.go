@@ -8,7 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/raw"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Each request has a random timeout between these bounds, after which the client abandons the connection, for

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/chaos"
+	"github.com/zooctl/zooctl/internal/chaos"
 )
 
 // faultGenerator generates a random fault of one kind for an ensemble of the given size.

@@ -7,8 +7,8 @@ import (
 	"iter"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/chaos"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
 // nemesis injects a schedule of faults, like Jepsen's nemesis, and records them for the checks.

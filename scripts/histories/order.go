@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // acknowledged reports whether r is a write that is known to have succeeded.

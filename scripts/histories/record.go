@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // kind is the type of a record.

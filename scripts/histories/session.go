@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // checkSessions finds replies whose zxid is lower than that of an earlier reply in the same session, on any

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // The workload's znodes, below a common root: keyCount plain znodes, a parent each for sequential and

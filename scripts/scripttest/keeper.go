@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 )
 
 // AsKeeper returns a copy of e whose scripts connect through proxies that imitate ClickHouse Keeper.

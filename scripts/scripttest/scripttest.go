@@ -21,9 +21,9 @@ import (
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/scripts/internal/eventually"
 	"github.com/zooctl/zooctl/shell"
 )

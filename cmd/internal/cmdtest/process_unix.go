@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 // Process is a zooctl process started by a test.

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
-	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 // Window is a zooctl process running on a pseudo-terminal.

@@ -14,9 +14,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 var cannotBeFenced = regexp.MustCompile(`^(acl (add|set|rm)|proxy) `)

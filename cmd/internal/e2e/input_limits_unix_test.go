@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 )
 
 func TestCommandsRejectOversizedStdinAndInputFiles(t *testing.T) {

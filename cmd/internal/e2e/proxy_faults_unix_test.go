@@ -15,8 +15,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/testport"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // roundTrip is the batch of requests that a client sends before it waits for a reply.

@@ -22,10 +22,10 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // The commands in this file run in the test's process, because only that process uses the test's name server.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 )
 
 // TLS can be configured with a connection context, flags or environment variables, and a child process of 'lock run'

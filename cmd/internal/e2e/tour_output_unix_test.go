@@ -24,10 +24,10 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/internal/render"
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/shell"
-	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 // tourRunner runs zooctl commands against a local test cluster, using a temporary home directory.

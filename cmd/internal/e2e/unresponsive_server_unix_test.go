@@ -12,14 +12,14 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/server"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
-	"github.com/zooctl/zooctl/localcluster/server"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
-	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 )
 
 func TestCommandStoppedBySignalOrTimeoutDoesNotClaimThatServersAreDown(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/ops/reexec"
-	"github.com/zooctl/zooctl/recipes/hold"
+	"github.com/zooctl/zooctl/internal/recipes/hold"
+	"github.com/zooctl/zooctl/internal/sys/reexec"
 )
 
 // HolderRole is the role name (see package reexec) under which zooctl restarts itself as a holder: a

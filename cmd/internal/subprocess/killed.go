@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/sys/reexec"
 	"github.com/zooctl/zooctl/internal/sys/sentinel"
-	"github.com/zooctl/zooctl/ops/reexec"
 )
 
 // unitStopDelay is how long systemd may take to signal all the processes of a unit that it stops.

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // maxRecentFaults is the number of recent faults that a report lists.

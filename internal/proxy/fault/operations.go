@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // opcodeVariants maps an operation to the other opcodes that client libraries may use for the same API call.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/internal/text/duration"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Grammar is the syntax of a fault rule, as shown in help and error messages.

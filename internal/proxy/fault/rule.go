@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Action is the kind of fault that a rule injects.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // Event is a [*Request], a [*Notification], a [*SessionChange], a [*FourLetterCommand] or a [*Gap].

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // maxShownValueBytes is the length at which znode data is truncated in a trace line.

@@ -5,8 +5,8 @@ import (
 	"net"
 	"sync"
 
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/relay"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/relay"
 )
 
 // Load is an amount of traffic. Pings and heartbeats depend on elapsed time instead of work, so they are left

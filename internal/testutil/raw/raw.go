@@ -12,7 +12,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 const maxFrame = 64 << 20

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // Shortest is a session timeout below the minimum, so the servers grant their minimum.

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/server"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/server"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // Embedded runs n embedded servers in this process until the test finishes, and returns their connection string.

@@ -1,7 +1,7 @@
 // Package inherit holds the rule that decides whether a new znode inherits the ACL of its parent.
 package inherit
 
-import "github.com/zooctl/zooctl/ops/wire"
+import "github.com/zooctl/zooctl/internal/wire"
 
 // IsPublic reports whether every client may list and create the children of a znode with this ACL. Such a znode
 // is shared on purpose, like a root that only an administrator may change, so its children do not inherit the ACL.

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 type state int

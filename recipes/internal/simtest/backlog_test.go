@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/ops"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 

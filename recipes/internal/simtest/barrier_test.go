@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 // A barrier of size n lets clients pass only in groups of n. For example, if n is 3 and 7 clients arrive, 6 pass.

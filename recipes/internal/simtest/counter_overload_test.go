@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/counter"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 // TestAddsWithDeadlinesOnOneConn checks that a Conn keeps completing almost one addition per round trip, however many

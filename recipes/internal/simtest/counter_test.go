@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/counter"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 // withOptionalLock calls f while holding the lock at path. If path is empty, it calls f without a lock.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 func TestNextHolderWaitsForConfiguredDelayAfterLockIsLost(t *testing.T) {

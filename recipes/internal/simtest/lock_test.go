@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 // holder is a process that has acquired a lock or permit and has not finished its work yet.

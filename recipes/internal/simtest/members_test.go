@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/group"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 // The tests in this file check the order in which busy workers start the items of a backlog, and what that costs.

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/recipes/queue"
 )

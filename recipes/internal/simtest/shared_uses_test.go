@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/recipes/hold"
+	"github.com/zooctl/zooctl/internal/recipes/react"
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes"
@@ -15,11 +18,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/counter"
 	"github.com/zooctl/zooctl/recipes/election"
 	"github.com/zooctl/zooctl/recipes/group"
-	"github.com/zooctl/zooctl/recipes/hold"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/recipes/queue"
-	"github.com/zooctl/zooctl/recipes/react"
 	"github.com/zooctl/zooctl/recipes/runner"
 	"github.com/zooctl/zooctl/recipes/shard"
 )

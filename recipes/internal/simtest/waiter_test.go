@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
-	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 var waiters = map[string]func(context.Context, *ops.Conn) error{

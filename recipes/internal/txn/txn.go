@@ -3,8 +3,8 @@
 package txn
 
 import (
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Create returns an operation that creates a persistent znode.

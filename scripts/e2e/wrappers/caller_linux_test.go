@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
-	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 // steps maps file names to shell scripts that the tests run under a lock. The scripts record their progress in the file

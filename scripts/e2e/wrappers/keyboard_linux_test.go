@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/zooctl/zooctl/shell/ptytest"
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 )
 
 // Ctrl-C must abort a shell loop that calls zooctl, whichever process group is in the foreground. The test runs the

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 )
 
 // These shell snippets keep jobs blocked on a file lock until the queue worker reports that it has reached the process

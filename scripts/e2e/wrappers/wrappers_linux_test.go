@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/runner"
-	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 // A scenario is a test case in which zooctl runs a child command. It specifies how zooctl and the command are started,

@@ -5,7 +5,7 @@ package catalog
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cli"
 )
 
 // Entry is the name and constructor of a top-level command.

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
-	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/internal/render"
 )
 
 // argumentFlags lists the flags that users type for what zooctl takes as the argument with the given index.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
-	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/ops/find"
+	"github.com/zooctl/zooctl/internal/ops/find"
 )
 
 // FilterByType adds find(1)'s -type test to f. A znode with children counts as a directory, and any other as

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
-	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 

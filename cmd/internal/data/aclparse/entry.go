@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // IsHash reports whether secret, the part of a digest ID after "USER:", is a base64-encoded SHA-1 hash. SHA-1

@@ -3,8 +3,8 @@ package aclparse
 import (
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Identity is a SCHEME:ID that selects ACL entries. The form digest:USER matches that user with any password.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // entrySeparatorRegexp captures the text between two entries on a line. x509 IDs also contain commas and spaces, so a

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // mappingRegexp splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Servers accept almost any text as a SASL or certificate name. Text that was meant as permissions, or as

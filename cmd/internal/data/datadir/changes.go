@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Change is a transaction's effect on one znode, a closeSession transaction, or another transaction that

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/server/zoocfg"
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
-	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 )
 
 const maxConfigBytes = 1 << 20

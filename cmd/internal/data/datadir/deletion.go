@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // maxDeletePauseMillis is the longest time between two deletes of one recursive delete, in milliseconds.

@@ -12,7 +12,7 @@ import (
 	"iter"
 	"math"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // A log record consists of the body's Adler-32 checksum (8 bytes), the body's length (4 bytes), the body, and

@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 var update = flag.Bool("update", false, "let TestDataDirOfEachZooKeeperVersionCanBeLoaded rewrite testdata/datadir")

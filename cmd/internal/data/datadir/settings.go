@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
-	"github.com/zooctl/zooctl/ops/plaintext"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 // settings holds the server settings that affect whether it starts. They are read only if the user specified

@@ -12,7 +12,7 @@ import (
 	"io/fs"
 	"math"
 
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 const (

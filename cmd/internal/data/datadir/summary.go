@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/pathstats"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/internal/wire"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"math"
 	"unicode/utf8"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Special ephemeralOwner values that mark container and TTL znodes.

@@ -15,13 +15,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/folder"
 )
 
 const copyQuota hints.Hint = "note: the quota of {path} is not copied; to set the quota again, run `zooctl quota set COPY LIMITS`, where COPY stands for the new znode path of {path}"

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // maxForeignStream limits a stream in the format of zk_shell or zoocreeper. Such a backup must fit in memory.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/ops/acl"
+	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/acl"
-	"github.com/zooctl/zooctl/ops/journal"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // ChangeACLs edits the ACLs of the znodes at paths, and of their descendants if recursive is true. See

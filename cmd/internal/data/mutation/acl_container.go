@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/acl"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/acl"
 )
 
 // plannedChanges returns the changes that [acl.Change] will make to lists, unless another client intervenes.

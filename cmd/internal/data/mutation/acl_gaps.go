@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/acl"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/acl"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const keepACL hints.Hint = "if {path} is the path of a lock, or a library has created it above one, it may be a container znode, and the servers delete it and its ACL when it has no children: run `zooctl create {keeper} --default-acl parent` to prevent that; do this only for a lock, because other libraries count that child as a member of a barrier, group, semaphore or queue"

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/find"
 )
 
 // This file implements --dry-run for deletions. It selects znodes with the same code as a real deletion, then

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
-	"github.com/zooctl/zooctl/ops/content"
 )
 
 // TypeChangeError reports that a bare value would change the JSON type of a field. It wraps [content.ErrBadField].

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/ops/content"
+	"github.com/zooctl/zooctl/internal/ops/content"
 )
 
 func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {

@@ -7,11 +7,11 @@ import (
 	"iter"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/internal/ops/find"
+	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/find"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 // DeleteFound implements find --delete. It searches the subtrees selected by patterns, deletes the znodes

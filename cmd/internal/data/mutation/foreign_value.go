@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
+	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 // SaveForeignValue protects user data that a recipe is about to overwrite. Call it before the recipe sets the

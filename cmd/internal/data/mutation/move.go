@@ -6,12 +6,12 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/deletion"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/journal"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // ErrSourceGone reports a move that has copied its source, but found nothing left to delete.

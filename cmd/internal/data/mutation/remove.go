@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/find"
+	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/find"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 // Removed is the number of znodes that were deleted at a path.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 // A count makes Apache ZooKeeper examine all of its znodes. It is cheaper than a walk only if there are few roots,

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 // maxSaveAttempts limits how often a change is reread and saved because other clients modify its znodes.

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/internal/ops/journal"
 )
 
 func TestUnmarkRestoresThePreviousMarkOfATerminal(t *testing.T) {

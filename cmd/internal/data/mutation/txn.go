@@ -8,11 +8,11 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/parentacl"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/journal"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // transaction is a change that servers apply completely or not at all.

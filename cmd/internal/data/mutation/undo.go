@@ -9,11 +9,11 @@ import (
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 // The hint names the entry, because a second undo without a number would revert the previous command.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/journal"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // maxSetAttempts limits how often Set starts over because other clients create and delete the znode.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // dummyHash is a dummy password hash that no password matches.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
-	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 )
 
 // Members reads a dynamic configuration file and returns its server, group and weight lines for a reconfig

@@ -11,12 +11,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/config"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 )
 
 // secretsDir is the directory for copied passwords, next to config.yaml.

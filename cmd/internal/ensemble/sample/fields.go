@@ -10,10 +10,10 @@ import (
 	"unicode"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
+	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/content"
 )
 
 const (

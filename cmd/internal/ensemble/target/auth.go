@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // errLiteralSecret rejects a secret on the command line, where every local user can read it. The message does

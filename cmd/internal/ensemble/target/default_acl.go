@@ -8,8 +8,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // parentACL is the value of --default-acl that gives each new znode the ACL of its parent.

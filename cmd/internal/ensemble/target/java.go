@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/config"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
 	"github.com/zooctl/zooctl/internal/auth/keystore"

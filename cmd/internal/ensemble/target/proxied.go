@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/config"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/config"
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
 )
 

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -6,8 +6,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/cmd/render"
 )
 
 // The --output formats that this package implements.

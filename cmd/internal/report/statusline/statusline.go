@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/internal/render"
 )
 
 const (

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/internal/text/encodedurl"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/palette"
-	"github.com/zooctl/zooctl/ops/content"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/statusline"
-	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/await"
 )
 

@@ -1,14 +1,14 @@
 # These mistakes make zooctl misread what the user typed, or print a message that is missing or needless.
 
 - promise: A flag with a typographic dash is not taken for a path.
-  file: cmd/cli/typographic_dashes.go
+  file: cmd/internal/cli/typographic_dashes.go
   old: spec.Of(cmd).KindAt(i) != spec.Word
   new: spec.Of(cmd).KindAt(i).IsZnode()
   package: ./cmd
   test: TestEveryPathArgumentRejectsAFlagWithATypographicDash
 
 - promise: A name after -- may spell a flag with a typographic dash.
-  file: cmd/cli/typographic_dashes.go
+  file: cmd/internal/cli/typographic_dashes.go
   old: args = args[:end]
   new: args = args[:]
   package: ./cmd
@@ -29,15 +29,15 @@
   test: TestFailedScriptReportsItsLineOnlyIfCommandsRemain
 
 - promise: watch does not warn of --initial if --until tests the initial events.
-  file: cmd/znode/watch.go
+  file: cmd/internal/znode/watch.go
   old: dropsCreated && w.limits.Until == nil
   new: dropsCreated
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/watch_initial
 
 - promise: An emptied pool can serve as a queue.
   file: internal/zk/recipelayout/queue_or_pool.go
   old: ' && !slices.Contains(ParentZnodes(Queue), name)'
   new: ''
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_or_pool

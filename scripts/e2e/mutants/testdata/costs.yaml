@@ -4,7 +4,7 @@
   file: recipes/queue/push_marker.go
   old: semaphore.NewWeighted(maxMarkers)
   new: semaphore.NewWeighted(1)
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestCost/Queue.Push/one_Conn
 
 - promise: A push remembers that its marker exists.
@@ -39,7 +39,7 @@
   file: recipes/queue/wait.go
   old: w.entriesChanged = dir == w.q.entriesDir
   new: w.entriesChanged = dir == w.q.claimsDir
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestCost/Consumer.Next,_one_item/sessions
 
 - promise: A queue burst invites no more workers than it needs.
@@ -74,7 +74,7 @@
   file: recipes/barrier/double.go
   old: if recipelayout.IsUUID(name) {
   new: if false {
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestCost/Member.Leave/sessions
 
 - promise: A refused multiRead halves the session's batches.
@@ -95,14 +95,14 @@
   file: recipes/queue/push.go
   old: q.conn.Conn, q.metaPath(recipelayout.QueueIDs))
   new: q.conn.Conn, q.metaPath(recipelayout.QueueIDs)+time.Now().String())
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestOverlappingPushesDeleteOldIDsOnce
 
 - promise: A finished item wakes an idle consumer once.
   file: recipes/queue/wait.go
   old: for dir, events := range w.events {
   new: for dir, events := range w.events { continue
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestFinishedItemWakesIdleConsumerOnce
 
 - promise: A process that waits for the next round reads only one member.

@@ -11,21 +11,21 @@
   file: ops/internal/inherit/inherit.go
   old: 'wire.PermCreate | wire.PermRead'
   new: 'wire.PermAll'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/inherit_acl
 
 - promise: An inherited ACL never locks out the creator.
   file: ops/acl_inherit.go
   old: 'if lockedOut {'
   new: 'if false && lockedOut {'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/inherit_acl
 
 - promise: An export directory keeps an open child of a private parent open.
   file: ops/backup/tree.go
   old: 'if restricted.visit(n) {'
   new: 'if restricted.visit(n) && false {'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/inherit_acl
 
 - promise: An import reads no ACL for a directory that it leaves unchanged.
@@ -36,28 +36,28 @@
   test: TestApplyOfDirectoryReadsOnlyTheACLsThatNewZnodesInherit
 
 - promise: A write outside the shell needs an absolute path.
-  file: cmd/cli/relative_paths.go
+  file: cmd/internal/cli/relative_paths.go
   old: 'err = argument.RequireAbsolute(a.Shell.Getenv, arg)'
   new: 'err = nil'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
 
 - promise: A transaction outside the shell needs absolute paths.
-  file: cmd/znode/txn.go
+  file: cmd/internal/znode/txn.go
   old: 'err != nil && !a.Shell.HasCurrentZnode()'
   new: 'err != nil && false'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
 
 - promise: A move to a bare name is rejected.
-  file: cmd/znode/internal/transfer/move.go
+  file: cmd/internal/znode/internal/transfer/move.go
   old: 'to.IsLocal() && !to.Marked'
   new: 'false'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
 
 - promise: find needs a path outside the shell.
-  file: cmd/znode/find.go
+  file: cmd/internal/znode/find.go
   old: 'len(roots) == 0 && !a.Shell.HasCurrentZnode()'
   new: 'false'
   package: ./cmd
@@ -67,14 +67,14 @@
   file: cmd/internal/data/mutation/plan.go
   old: 'if s.Opens {'
   new: 'if false {'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/copy_opens_znode
 
 - promise: apply --watch keeps a restricted ACL.
   file: ops/backup/compare.go
   old: 'opens && i.KeepRestricted'
   new: 'false'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/copy_opens_znode
 
 - promise: Variables with different chroots are rejected.
@@ -92,7 +92,7 @@
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/wrong_ensemble
 
 - promise: An empty stdin does not erase a value.
-  file: cmd/znode/set.go
+  file: cmd/internal/znode/set.go
   old: 'stat.DataLength > 0'
   new: 'stat.DataLength < 0'
   package: ./cmd
@@ -109,25 +109,25 @@
   file: cmd/internal/data/mutation/field_check.go
   old: 'newType == typeOf(old) {'
   new: 'true {'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/update_field_checks
 
 - promise: Pruning does not ignore a value that has no file.
   file: ops/backup/compare.go
   old: 'n.anyData && i.Prune && len(f.Data) > 0'
   new: 'false'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/hand_made_directory
 
 - promise: The commands of zkCli.sh take paths literally.
-  file: cmd/znode/patterns.go
+  file: cmd/internal/znode/patterns.go
   old: 'a.ParsedLine().LiteralPaths'
   new: 'false'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/zkcli_literal_paths
 
 - promise: A restore without its chroot needs a path.
-  file: cmd/znode/source_chroot.go
+  file: cmd/internal/znode/source_chroot.go
   old: 't.Chroot != ""'
   new: 't != nil'
   package: ./cmd
@@ -137,25 +137,25 @@
   file: cmd/internal/data/mutation/acl_check.go
   old: 'k.wrongPasswordUser != "" && !k.lockoutUncertain'
   new: 'false'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/wrong_password
 
 - promise: A mirror hides placeholders.
-  file: cmd/znode/mirror.go
+  file: cmd/internal/znode/mirror.go
   old: 'm.watchOpts.HideKeepers = true'
   new: 'm.watchOpts.HideKeepers = false'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/mirror_placeholder
 
 - promise: An export without children replaces no backup that has some.
-  file: cmd/znode/internal/transfer/export.go
+  file: cmd/internal/znode/internal/transfer/export.go
   old: 'e.Znodes <= 1'
   new: 'false'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/erased_data
 
 - promise: A copy without children replaces no backup that has some.
-  file: cmd/znode/internal/transfer/existing_export.go
+  file: cmd/internal/znode/internal/transfer/existing_export.go
   old: '!hasChildren(ctx, tree) &&'
   new: 'false &&'
   package: ./cmd
@@ -165,7 +165,7 @@
   file: cmd/internal/ensemble/target/redact.go
   old: '"***" + text[at:]'
   new: 'text'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/password_in_servers
 
 - promise: An export does not replace a dangling symbolic link.
@@ -179,11 +179,11 @@
   file: cmd/internal/ensemble/target/tls.go
   old: ' || t.Key != ""'
   new: ''
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/password_in_servers
 
 - promise: A transaction must be UTF-8.
-  file: cmd/znode/txn.go
+  file: cmd/internal/znode/txn.go
   old: 'lines.UTF8 = true'
   new: 'lines.UTF8 = false'
   package: ./cmd
@@ -193,18 +193,18 @@
   file: cmd/internal/ensemble/target/member.go
   old: 'pinned.origins = append(pinned.origins, used)'
   new: '_ = used'
-  package: ./cmd/repl
+  package: ./cmd/internal/repl
   test: TestScript/cli/shell_line_state
 
 - promise: A script on stdin must be UTF-8.
-  file: cmd/repl/shell.go
+  file: cmd/internal/repl/shell.go
   old: 'script.UTF8 = true'
   new: 'script.UTF8 = false'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/text_encodings
 
 - promise: A sourced script must be UTF-8.
-  file: cmd/repl/source.go
+  file: cmd/internal/repl/source.go
   old: 'text.UTF8 = true'
   new: 'text.UTF8 = false'
   package: ./cmd
@@ -214,12 +214,12 @@
   file: ops/znode_quota.go
   old: 'if c.InheritsACL() {'
   new: 'if false {'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/quota_parents
 
 - promise: A job does not start if its record cannot inherit an ACL.
   file: ops/request_submit.go
   old: 'c.probe(ctx, s, len(sent))'
   new: 'c.probe(ctx, s, len(s.txn))'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/inherit_acl

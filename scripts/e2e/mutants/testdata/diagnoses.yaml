@@ -1,14 +1,14 @@
 # These mistakes make health or doctor blame the wrong server, or give dangerous advice.
 
 - promise: doctor names the replica that differs, not the majority.
-  file: ops/doctor/digests.go
+  file: internal/ops/doctor/digests.go
   old: disagreements[server]++
   new: disagreements[server] = 1
-  package: ./ops/doctor
+  package: ./internal/ops/doctor
   test: TestReplicasDifferNamesTheServersInTheMinority
 
 - promise: The advice for a heavy session names that session.
-  file: ops/doctor/znode_rules.go
+  file: internal/ops/doctor/znode_rules.go
   old: emptySession.With(strings.TrimPrefix(subject, "session "))
   new: emptySession.With(strings.TrimSpace(subject))
   package: ./cmd/internal/e2e

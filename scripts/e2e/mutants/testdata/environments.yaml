@@ -49,17 +49,17 @@
 # The client and the servers' settings
 
 - promise: With --admin-port, a refused four-letter word goes to the AdminServer.
-  file: cmd/admin/admin.go
+  file: cmd/internal/admin/admin.go
   old: cfg.TLS, int(f.sources.adminPort), word)
   new: cfg.TLS, 0, word)
-  package: ./cmd/admin
+  package: ./cmd/internal/admin
   test: TestAdminSendsOnlyRefusedWordsToTheAdminServer
 
 - promise: An allowed four-letter word does not go to the AdminServer.
-  file: cmd/admin/admin.go
+  file: cmd/internal/admin/admin.go
   old: if isWord {
   new: if isWord && f.sources.adminPort == 0 {
-  package: ./cmd/admin
+  package: ./cmd/internal/admin
   test: TestAdminSendsOnlyRefusedWordsToTheAdminServer
 
 - promise: The --maxbuffer flag raises the limit for replies.
@@ -93,22 +93,22 @@
   test: TestServerRefusesMultiReadBeyondConfiguredLimits
 
 - promise: The embedded server limits the operations of a multiRead only if the key is set.
-  file: localcluster/server/read_multi.go
+  file: internal/server/read_multi.go
   old: s.cfg.MaxMultiReadOps > 0 && len(ops)
   new: len(ops)
   package: ./localcluster
   test: TestServerAnswersLargeMultiReadWithinConfiguredLimits
 
 - promise: The embedded server deletes unused containers only if the key is set.
-  file: localcluster/server/tree/kinds.go
+  file: internal/server/tree/kinds.go
   old: (unused > 0 && idle > unused)
   new: idle > unused
-  package: ./localcluster/server/tree
+  package: ./internal/server/tree
   test: TestEmptyContainersAndExpiredTTLZnodesAreCollected
 
 - promise: The embedded server prefers its own trust store to the shared one.
-  file: localcluster/server/zoocfg/stores.go
+  file: internal/server/zoocfg/stores.go
   old: if p.serverTrust.store.Location != "" {
   new: if c.TLS.Trust.Location == "" {
-  package: ./localcluster/server/zoocfg
+  package: ./internal/server/zoocfg
   test: TestServerTrustStoreReplacesSharedTrustStore

@@ -92,38 +92,38 @@
   test: TestExportLeavesTheWatchesOfItsCallerAlone
 
 - promise: cp reads one state by default.
-  file: cmd/znode/cp.go
+  file: cmd/internal/znode/cp.go
   old: '"stable", true'
   new: '"stable", false'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestCopiesOfABusySubtreeHaveOneState
 
 - promise: A mixed read writes no znodes.
   file: cmd/internal/data/location/location.go
   old: 'takeSnapshot := live.StableSnapshot'
   new: 'takeSnapshot := live.Snapshot'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestMixedReadWritesNoZnodes
 
 - promise: A mixed copy does not replace an earlier one.
-  file: cmd/znode/internal/transfer/copy.go
+  file: cmd/internal/znode/internal/transfer/copy.go
   old: to.Path = unstableName(to.Path)
   new: '_ = unstableName(to.Path)'
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestMixedCopyNeverReplacesAnEarlierOne
 
 - promise: A failed export says that it kept the old file, even with --quiet.
-  file: cmd/znode/export.go
+  file: cmd/internal/znode/export.go
   old: a.ErrorWarning(transfer.DescribeKept(name))
   new: a.ErrorNotice(transfer.DescribeKept(name))
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestMixedCopyNeverReplacesAnEarlierOne
 
 - promise: A mixed export is no success in a pipeline.
   file: cmd/internal/data/location/unstable.go
   old: if !isStream {
   new: if true {
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestMixedExportIsRejectedOnlyFromStdin
 
 - promise: A queue's ticket counter does not block an import.

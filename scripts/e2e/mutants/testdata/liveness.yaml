@@ -39,14 +39,14 @@
   file: cmd/internal/cmdline/healthflags/check.go
   old: probe.NoInput{},
   new: nil,
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestHealthCheckLeavesTheTerminalToTheJob
 
 - promise: An unhealthy leader counts as having lost the leadership.
-  file: cmd/coord/internal/holding/candidate.go
+  file: cmd/internal/coord/internal/holding/candidate.go
   old: true, cmp.Or(res.LostErr, err)
   new: false, cmp.Or(res.LostErr, err)
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/elect_run_health
 
 - promise: A health check does not hide a job's daemon.
@@ -57,17 +57,17 @@
   test: TestJobKeepsItsDaemonDuringACheck
 
 - promise: A slow starter without a standby is never restarted.
-  file: cmd/coord/internal/holding/standby.go
+  file: cmd/internal/coord/internal/holding/standby.go
   old: 'len(candidates) > 1'
   new: 'len(candidates) > 0'
-  package: ./cmd/coord/internal/holding
+  package: ./cmd/internal/coord/internal/holding
   test: TestLeaderThatNeverPassesGivesWayOnlyToAStandby
 
 - promise: A slow starter gets more time on each attempt.
-  file: cmd/coord/internal/holding/candidate.go
+  file: cmd/internal/coord/internal/holding/candidate.go
   old: 'startLimit *= startLimitGrowth'
   new: 'startLimit *= 1'
-  package: ./cmd/coord/internal/holding
+  package: ./cmd/internal/coord/internal/holding
   test: TestStartLimitGrowsWithEachAttempt
 
 - promise: The start limit spares a job that has passed a health check.
@@ -88,12 +88,12 @@
   file: recipes/runner/liveness_unix.go
   old: '"%s: %v", verdict, failure)'
   new: '"%s: %v", verdict, probe.Describe(failure))'
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/elect_run_health
 
 - promise: A graceful shutdown after SIGQUIT ends --rejoin, even if it passes a health check.
-  file: cmd/coord/internal/holding/thread_dump.go
+  file: cmd/internal/coord/internal/holding/thread_dump.go
   old: '!d.gotOther && errors.Is(err, probe.ErrUnhealthy)'
   new: '!d.gotOther && !errors.Is(err, probe.ErrNotRun)'
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/elect_run_health

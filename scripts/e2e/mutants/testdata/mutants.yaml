@@ -46,10 +46,10 @@
   test: TestNoFencedWriteIsAppliedIfAnyLockIsLost
 
 - promise: A lagging server cannot confirm a deleted lock.
-  file: cmd/cli/fence.go
+  file: cmd/internal/cli/fence.go
   old: conn.Sync(ctx, node)
   new: ctx.Err()
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/fenced
 
 - promise: A write with an unknown outcome is never resent.
@@ -105,28 +105,28 @@
   file: recipes/queue.go
   old: len(before) <= maxAheadForPolling
   new: 'true'
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestCost/Acquire,_hand-over/sessions
 
 - promise: Idle queue consumers near the front poll only every few seconds.
   file: recipes/queue/standby.go
   old: min(interval, lookoutDelay)
   new: min(interval, 100*time.Millisecond)
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestCost/Consumer.Next,_long_line/sessions
 
 - promise: Breaking a lock leaves its waiters alone.
-  file: cmd/coord/lock_break.go
+  file: cmd/internal/coord/lock_break.go
   old: return !q.First
   new: return false
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/lock_break
 
 - promise: A script cannot rely on the lock of a paused holder.
-  file: recipes/hold/file_unix.go
+  file: internal/recipes/hold/file_unix.go
   old: int64(ops.MonotonicNow()) >= deadline
   new: deadline == 0
-  package: ./recipes/hold
+  package: ./internal/recipes/hold
   test: TestCheckFailsOneGracePeriodBeforeLeaseOfPausedHolderEnds
 
 # Servers and security
@@ -139,10 +139,10 @@
   test: TestServerUsesFsyncUnlessForceSyncIsOff
 
 - promise: A leader rejects a proposal of another term.
-  file: localcluster/server/consensus/receive.go
+  file: internal/server/consensus/receive.go
   old: st.Term == binary.BigEndian.Uint64(body)
   new: 'true'
-  package: ./localcluster/server/consensus
+  package: ./internal/server/consensus
   test: TestOnlyTheLeaderOfItsTermAcceptsAProposal
 
 - promise: TLS ignores the common name of a certificate that has alternative names.
@@ -163,21 +163,21 @@
   file: cmd/internal/ensemble/javafiles/secrets.go
   old: err = atomicfile.WriteNoFollow(file, []byte(secret))
   new: err = errors.Join(atomicfile.WriteNoFollow(file, []byte(secret)), os.Chmod(file, 0o644))
-  package: ./cmd/admin
+  package: ./cmd/internal/admin
   test: TestScript/cli/context_add
 
 - promise: The password of an auth entry is discarded before it can reach the journal.
   file: cmd/internal/data/aclparse/entry.go
   old: e.ID = ""
   new: _ = e.ID
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/auth_entry_password
 
 - promise: An export that ignores ACLs contains no password hash.
-  file: cmd/znode/export.go
+  file: cmd/internal/znode/export.go
   old: ' || ignore.ACL'
   new: ''
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/hidden_hashes
 
 - promise: A silent admin port does not decide the health verdict.
@@ -188,31 +188,31 @@
   test: TestGlanceDoesNotWaitForSilentAdminPort
 
 - promise: A znode's name cannot control the terminal.
-  file: cmd/render/names.go
+  file: cmd/internal/render/names.go
   old: p.formatPath(name)
   new: name
-  package: ./cmd/render
+  package: ./cmd/internal/render
   test: TestEveryViewEscapesControlCharactersOnATerminal
 
 - promise: A broken link to the leader closes connections with unfinished writes.
-  file: localcluster/server/sessions.go
+  file: internal/server/sessions.go
   old: lost := st.Role == old.Role
   new: lost := false
-  package: ./localcluster/server
+  package: ./internal/server
   test: TestStatusChangeClosesConnectionsWhoseWritesMayBeLost
 
 - promise: A session lasts for at least its timeout.
-  file: localcluster/server/sessions.go
+  file: internal/server/sessions.go
   old: now.Add(-gracePeriod))
   new: now.Add(gracePeriod))
-  package: ./localcluster/server
+  package: ./internal/server
   test: TestSessionExpiresOnlyAfterItsTimeout
 
 - promise: A server that lost its data does not vote until it has rejoined.
-  file: localcluster/server/consensus/node.go
+  file: internal/server/consensus/node.go
   old: cfg.Join = true
   new: cfg.Join = false
-  package: ./localcluster/server/consensus
+  package: ./internal/server/consensus
   test: TestNodeThatLostItsDataIsNoMemberAfterRestart
 
 - promise: Servers that listen beyond loopback need a secret file.
@@ -242,7 +242,7 @@
   file: cmd/internal/data/mutation/remove_delete.go
   old: 'return &ops.Error{Op: "rm", Path: root, Err: ops.ErrNoNode}'
   new: return nil
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestScript/cli/lost_race
 
 - promise: The matches of a pattern are deleted in shared transactions.
@@ -267,7 +267,7 @@
   test: TestNestedCommandInheritsSafeguardsIfItCanReachTheSameZnodes
 
 - promise: An undo never overwrites a concurrent write.
-  file: ops/journal/undo.go
+  file: internal/ops/journal/undo.go
   old: s.desired.Data, s.current.stat.Version
   new: s.desired.Data, ops.Any
   package: ./cmd/internal/e2e/safeguards
@@ -288,7 +288,7 @@
   test: TestUndoOfMoveNeedsConfirmationIfEitherContextIsProtected
 
 - promise: Enter alone does not confirm a change.
-  file: cmd/cli/confirm.go
+  file: cmd/internal/cli/confirm.go
   old: 'case "y", "yes":'
   new: 'case "y", "yes", "":'
   package: ./cmd/internal/e2e/safeguards
@@ -298,7 +298,7 @@
   file: cmd/internal/data/mutation/undo.go
   old: c.alwaysConfirm = reasonToAsk != ""
   new: c.alwaysConfirm = false
-  package: ./cmd/znode
+  package: ./cmd/internal/znode
   test: TestBareUndoAsksUnlessItRevertsTheTerminalsLatestWrite
 
 - promise: A dry run of undo never writes.
@@ -309,21 +309,21 @@
   test: TestDryRunChangesNeitherZnodesNorLocalState
 
 - promise: After a failed cluster env, cluster down does not delete the stopped cluster instead of the one in use.
-  file: cmd/cluster/cluster_down.go
+  file: cmd/internal/cluster/cluster_down.go
   old: if last != name {
   new: if last == "" {
-  package: ./cmd/cluster
+  package: ./cmd/internal/cluster
   test: TestScript/cli/cluster_down_after_failed_env
 
 - promise: Taking all clusters down with --keep-data keeps their data.
-  file: cmd/cluster/cluster_down.go
+  file: cmd/internal/cluster/cluster_down.go
   old: c, s.Name, f.keepData)
   new: c, s.Name, false)
-  package: ./cmd/cluster
+  package: ./cmd/internal/cluster
   test: TestScript/cli/cluster_down
 
 - promise: stdout carries only the result.
-  file: cmd/znode/apply.go
+  file: cmd/internal/znode/apply.go
   old: 'Out: a.Err, Err'
   new: 'Out: a.Out, Err'
   package: ./cmd/internal/e2e/safeguards
@@ -351,10 +351,10 @@
   test: TestStatusLineDoesNotSuspendABackgroundJob/lock
 
 - promise: A lock waiter with a redirected stdin does not poll.
-  file: cmd/coord/internal/holding/position.go
+  file: cmd/internal/coord/internal/holding/position.go
   old: if !c.Interactive {
   new: if false {
-  package: ./cmd/coord/internal/holding
+  package: ./cmd/internal/coord/internal/holding
   test: TestWaiterReadsTheQueueOnlyIfInteractiveOrVerbose
 
 - promise: The progress bar of pool wait counts dead tasks.
@@ -365,7 +365,7 @@
   test: TestProgressBarMarksDeadTasks
 
 - promise: An interrupted --once-per job does not exit with code 0.
-  file: cmd/coord/lock_flags.go
+  file: cmd/internal/coord/lock_flags.go
   old: "f.Terms.Once || f.Terms.OncePer > 0 {\n\t\tjob"
   new: "f.Terms.Once {\n\t\tjob"
   package: ./cmd/internal/e2e
@@ -382,14 +382,14 @@
   file: cmd/internal/ensemble/target/credentials.go
   old: session.SetServerCheck(&c, t.checkStillLocal)
   new: session.SetServerCheck(&c, nil)
-  package: ./cmd/cluster
+  package: ./cmd/internal/cluster
   test: TestIgnoredSettingsDoNotOutlastTheLocalCluster
 
 - promise: The address of a stopped cluster does not turn TLS off.
   file: localcluster/running.go
   old: ' || !hasSupervisor(ctx, dir)'
   new: ''
-  package: ./cmd/cluster
+  package: ./cmd/internal/cluster
   test: TestScript/cli/exported_settings
 
 - promise: A zooctl without a command does not report success for commands on stdin.
@@ -410,7 +410,7 @@
   file: recipes/queue/dead.go
   old: if mayBePool {
   new: if mayBePool && false {
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_or_pool
 
 - promise: A queue burst wakes idle consumers together.
@@ -466,7 +466,7 @@
   file: shell/script_reader.go
   old: r.isLimited.Store(true)
   new: r.isLimited.Store(false)
-  package: ./cmd/repl
+  package: ./cmd/internal/repl
   test: TestFailedScriptLeavesLaterInputInAnOpenPipe
 
 - promise: An interrupted removal of a quota finishes.

@@ -16,14 +16,14 @@
   file: recipes/queue/new_letters.go
   old: 'letter.Czxid > zxid'
   new: 'letter.Czxid > 0'
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_batch_result
 
 - promise: Truncated text is no success.
-  file: cmd/work/pool_wait.go
+  file: cmd/internal/work/pool_wait.go
   old: 'bool { return r.Cut > 0 }'
   new: 'bool { return r.Cut < 0 }'
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/pool_wait_cut
 
 - promise: A leader is visible to every library.
@@ -34,45 +34,45 @@
   test: TestElectionHasOneLeaderAndCurrentReportsIt
 
 - promise: A lock's parents outlast it.
-  file: cmd/coord/internal/holding/request.go
+  file: cmd/internal/coord/internal/holding/request.go
   old: 'opts.KeepParents = true'
   new: 'opts.KeepParents = false'
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/lock_parents
 
 - promise: An ACL on a lock in use outlasts the lock.
   file: cmd/internal/data/mutation/acl_container.go
   old: 'len(names) == 0 ||'
   new: 'len(names) >= 0 ||'
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/lock_parents
 
 - promise: A counter on an idle lock's path keeps its value.
   file: recipes/internal/container/container.go
   old: 'if stat.Cversion == 0 || path'
   new: 'if stat.NumChildren == 0 || path'
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/lock_parents
 
 - promise: A push does not make a pool a queue.
   file: recipes/queue/queue.go
   old: 'q.rejectPoolInAnyLayout(ctx); err != nil'
   new: 'q.rejectPoolInAnyLayout(ctx); false'
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_or_pool
 
 - promise: A submission does not make a queue a pool.
   file: recipes/pool/queue_path.go
   old: 'return !isPool &&'
   new: 'return false && !isPool &&'
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_or_pool
 
 - promise: A fault rule that never fired fails the run.
-  file: cmd/cluster/proxy_faults.go
+  file: cmd/internal/cluster/proxy_faults.go
   old: 'hasCommand && !isNested'
   new: 'hasCommand && isNested'
-  package: ./cmd/cluster
+  package: ./cmd/internal/cluster
   test: TestScript/cli/proxy
 
 - promise: A --timeout after a command's name limits its wait.
@@ -93,7 +93,7 @@
   file: internal/proxy/fault/injector.go
   old: 'if rejected {'
   new: 'if false {'
-  package: ./cmd/cluster
+  package: ./cmd/internal/cluster
   test: TestScript/cli/proxy
 
 - promise: A priority applies without Prioritized.

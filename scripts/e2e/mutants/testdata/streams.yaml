@@ -25,21 +25,21 @@
   file: recipes/queue/push_wait.go
   old: deadline.Add(roomPollInterval)
   new: deadline.Add(time.Hour)
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestWaitForRoomTimesOutDuringAnOutage
 
 - promise: A streaming producer waits for its connection timeout in an outage.
-  file: cmd/work/outage.go
+  file: cmd/internal/work/outage.go
   old: max(leasetime.DefaultTimeout, t.ConnectTimeout)
   new: min(leasetime.DefaultTimeout, t.ConnectTimeout)
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestStreamingProducerOutlastsAnOutageOnlyWithinItsLimit
 
 - promise: Waiting for slow consumers does not use up a producer's limit for outages.
-  file: cmd/work/producer.go
+  file: cmd/internal/work/producer.go
   old: n > 0 && wroteNothing(err)
   new: n < 0 && wroteNothing(err)
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestWaitingProducerSurvivesSessionExpiryAfterALongBatch
 
 - promise: An outage does not shorten the wait for room.

@@ -4,28 +4,28 @@
   file: cmd/internal/report/waitreason/on_change.go
   old: if slices.Equal(stats, lastStats) {
   new: if false && slices.Equal(stats, lastStats) {
-  package: ./cmd/coord/internal/holding
+  package: ./cmd/internal/coord/internal/holding
   test: TestLockPositionFollowsChangesWithoutReadingTheWaiters
 
 - promise: A waiter reads the other waiters' znodes only to find its own.
-  file: cmd/coord/internal/holding/position_reader.go
+  file: cmd/internal/coord/internal/holding/position_reader.go
   old: if !slices.Contains(names, q.own) {
   new: if true {
-  package: ./cmd/coord/internal/holding
+  package: ./cmd/internal/coord/internal/holding
   test: TestLockPositionFollowsChangesWithoutReadingTheWaiters
 
 - promise: A verbose waiter does not repeat its position after an outage.
-  file: cmd/coord/internal/holding/position.go
+  file: cmd/internal/coord/internal/holding/position.go
   old: return "", err
   new: return "", nil
-  package: ./cmd/coord/internal/holding
+  package: ./cmd/internal/coord/internal/holding
   test: TestVerboseWaiterDoesNotRepeatItsPositionAfterAnOutage
 
 - promise: A queued take does not poll the permits.
   file: recipes/semaphore_take.go
   old: 'case <-changed:'
   new: 'case <-changed: ; default:'
-  package: ./recipes/internal/costtest
+  package: ./cmd/internal/costtest
   test: TestCost/semaphore_take/script
 
 - promise: A service that has never connected does not wait for a Kerberos ticket.

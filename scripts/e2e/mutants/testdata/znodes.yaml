@@ -6,28 +6,28 @@
   file: recipes/queue/pool_path.go
   old: if recipelayout.IsPool(data, names) ||
   new: if recipelayout.IsPool(data, nil) ||
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_or_pool
 
 - promise: Queue commands accept a pool that is also a queue.
   file: recipes/queue/pool_path.go
   old: slices.Contains(names, recipelayout.QueueEntries)
   new: slices.Contains(names, q.entriesDir)
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_or_pool
 
 - promise: A client that may not list a queue's path skips the check for a pool.
   file: recipes/queue/pool_path.go
   old: ' || errors.Is(err, ops.ErrNoAuth)'
   new: ''
-  package: ./cmd/work
+  package: ./cmd/internal/work
   test: TestScript/cli/queue_or_pool
 
 - promise: A double barrier does not count persistent children.
   file: recipes/barrier/double.go
   old: f.Stat.EphemeralOwner != 0 || isUnreadable
   new: f.Err == nil || isUnreadable
-  package: ./cmd/coord
+  package: ./cmd/internal/coord
   test: TestScript/cli/barrier_run_other_children
 
 - promise: Duplicate members do not change the owners of a shard's keys.
@@ -40,10 +40,10 @@
 # Patterns and subtrees
 
 - promise: The shell's current znode is never a pattern.
-  file: cmd/cli/app.go
+  file: cmd/internal/cli/app.go
   old: pattern.Anchor(a.Path(arg), a.Shell.Dir)
   new: pattern.Anchor(a.Path(arg), "/")
-  package: ./cmd/repl
+  package: ./cmd/internal/repl
   test: TestScript/cli/literal_current_znode
 
 - promise: A pattern's component also matches its own text.
@@ -54,24 +54,24 @@
   test: TestSubtreePatternMatchesZnodeAndItsDescendants
 
 - promise: The cd command does not choose among several matches.
-  file: cmd/repl/cd.go
+  file: cmd/internal/repl/cd.go
   old: 'case 1:'
   new: 'default:'
-  package: ./cmd/repl
+  package: ./cmd/internal/repl
   test: TestScript/cli/cd
 
 - promise: A recursive setAcl fails after an unconfirmed write in any batch.
-  file: cmd/zkcli/subtree_acl.go
+  file: cmd/internal/zkcli/subtree_acl.go
   old: allAnswered = allAnswered && answered
   new: allAnswered = answered
-  package: ./cmd/zkcli
+  package: ./cmd/internal/zkcli
   test: TestScript/cli/set_acl_unconfirmed
 
 - promise: A recursive setAcl protects the remaining znodes before it fails.
-  file: cmd/zkcli/subtree_acl.go
+  file: cmd/internal/zkcli/subtree_acl.go
   old: cmp.Or(interrupted, c.conn.Err())
   new: errReported
-  package: ./cmd/zkcli
+  package: ./cmd/internal/zkcli
   test: TestScript/cli/set_acl_unconfirmed
 
 - promise: A double barrier keeps an application's ready znode beside other children.
@@ -82,8 +82,8 @@
   test: TestDoubleBarrierKeepsApplicationsReadyBesideOtherChildren
 
 - promise: The browser does not take the name of a vanished znode for a pattern.
-  file: cmd/browse/changes.go
+  file: cmd/internal/browse/changes.go
   old: p.runIn(path, "rm", "-r", path)
   new: p.run("rm", "-r", path)
-  package: ./cmd/browse
+  package: ./cmd/internal/browse
   test: TestBrowseDoesNotTakeAVanishedNameForAPattern

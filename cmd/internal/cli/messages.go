@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/term"
+
+	"github.com/zooctl/zooctl/cmd/internal/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/palette"
+)
+
+// Once a command keeps a session alive, the process's messages go through a queue, so that a stalled log
+// collector delays neither a reconnect nor the release of a lease. Until then, no message can be dropped.
+var (
+	stderrQueue    = logQueue{out: os.Stderr}
+	stderrIsQueued atomic.Bool
+	errorBacklog   atomic.Value // the queue's Backlog after the last error
+)
+
+// These limit how long queued messages may delay the exit. An error gets longer, because it explains the exit
+// code, and a slow reader may first have to take a full pipe of the job's output.
+const maxFlushTime, maxErrorFlushTime = time.Second, 30 * time.Second
+
+// flushError continues the wait of [ShellState.Close] if an error is still queued.
+func flushError(ctx context.Context) {
+	if written, _ := errorBacklog.Load().(<-chan struct{}); written != nil {
+		select {
+		case <-written:
+		case <-ctx.Done():
+		case <-time.After(maxErrorFlushTime - maxFlushTime):
+		}
+	}
+}
+
+// messageWriter writes messages to an invocation's stderr, through the queue if that is in use.
+type messageWriter struct{ stderr io.Writer }
+
+func (w messageWriter) Write(message []byte) (int, error) {
+	if stderrIsQueued.Load() && w.stderr == stderrQueue.out {
+		return stderrQueue.Write(message)
+	}
+	return w.stderr.Write(message)
+}
+
+// Notice writes a message to stderr, unless --quiet is set.
+func (a *App) Notice(line string) {
+	if !a.Quiet {
+		a.Warn(line)
+	}
+}
+
+// Warn writes a message to stderr, even if --quiet is set.
+func (a *App) Warn(line string) {
+	a.printMessage(palette.Warning, "zooctl:", a.adaptForShell(line))
+}
+
+// printMessage writes a styled label and text to stderr.
+func (a *App) printMessage(style palette.Style, label, text string) {
+	message := a.wrapMessage(label + " " + render.Escape(text))
+	fmt.Fprintln(messageWriter{a.Err}, a.paintMessage(style, label)+message[len(label):])
+}
+
+// wrapMessage wraps text if stderr is a terminal.
+func (a *App) wrapMessage(text string) string {
+	if !a.stderrIsTerminal() {
+		return text
+	}
+	f, isFile := a.Err.(*os.File)
+	if !isFile {
+		f = os.Stdout // the shell prints the messages of background jobs there
+	}
+	columns, _, _ := term.GetSize(int(f.Fd())) // zero after an error
+	return hints.Wrap(text, columns, render.Width)
+}
+
+// paintMessage applies style to text if stderr is a terminal and colour is enabled.
+func (a *App) paintMessage(style palette.Style, text string) string {
+	if !a.stderrIsTerminal() || !palette.Enabled(a.Shell.Getenv) {
+		return text
+	}
+	return style.Paint(text)
+}
+
+func (a *App) stderrIsTerminal() bool {
+	f, isFile := a.Err.(*os.File)
+	return (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.isBackgroundJob && a.Terminal)
+}
+
+// HoldNotices defers the shell's notices and background job output until release is called. Full-screen
+// commands use it.
+func (a *App) HoldNotices() (release func()) {
+	var releases []func()
+	for _, s := range a.Shell.Shells {
+		releases = append(releases, s.HoldBeside())
+	}
+	return func() {
+		for _, release := range releases {
+			release()
+		}
+	}
+}

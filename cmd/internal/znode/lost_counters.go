@@ -1,0 +1,52 @@
+package znode
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+const finishCounters hints.Hint = "the znodes are written; before clients use them, run `zooctl {command} --max-advance {steps} {arguments}` to restore all counters"
+
+// checkCounters returns the outcome of an import or cp that has written its znodes and ended with err. A skipped
+// counter is an error, unless the user chose the limit or the command has failed already. It is then a warning.
+func checkCounters(a *cli.App, cmd *cobra.Command, lost mutation.LostCounters, err error) error {
+	if skipped := lost.SkippedError(); skipped != nil && err == nil && !cmd.Flags().Changed("max-advance") {
+		hint := fmt.Sprintf("%s; with an explicit limit of %d, skipped counters cause only a warning", finishCountersHint(a, cmd, lost.Needed), backup.DefaultMaxAdvance)
+		err = &cli.Failure{Op: cmd.Name(), Err: skipped, Hint: hint}
+		lost.Skipped = nil
+	}
+	warnOfCounters(a, func(line string) { a.ErrorWarning(a.Addressed(line)) }, cmd, lost)
+	return err
+}
+
+// warnOfCounters warns of the counters that cmd has left too low.
+func warnOfCounters(a *cli.App, warn func(string), cmd *cobra.Command, lost mutation.LostCounters) {
+	if warning := lost.RefusedWarning(); warning != "" {
+		warn(warning)
+	}
+	if err := lost.SkippedError(); err != nil {
+		warn(err.Error() + "; " + finishCountersHint(a, cmd, lost.Needed))
+	}
+}
+
+// finishCountersHint suggests repeating cmd with a limit of steps.
+func finishCountersHint(a *cli.App, cmd *cobra.Command, steps int64) string {
+	// A pipe cannot be read again, and --map-acl may contain a password hash.
+	if isPipe(cmd.Flags().Arg(0)) || cmd.Flags().Changed("map-acl") {
+		return fmt.Sprintf("the znodes are written; before clients use them, repeat the command with --max-advance %d to restore all counters", steps)
+	}
+	own := slices.DeleteFunc(slices.Clone(a.ParsedLine().Tokens), func(t token.Token) bool {
+		// Drop the global flags except --yes, because App.Addressed adds those that matter.
+		global := t.Kind == token.Flag && cmd.InheritedFlags().Lookup(t.Declared.Name) != nil
+		return (global && !t.Is("yes")) || t.Is("max-advance") || t.Is("watch")
+	})
+	return finishCounters.With(cmd.Name(), steps, token.Join(own))
+}

@@ -1,0 +1,266 @@
+package znode
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/cmd/internal/render"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/ops/content"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// errFilterFailed reports that the CMD of "update -- CMD" exited with a non-zero code, so its output was not
+// written.
+var errFilterFailed = errors.New("the command failed; the znode is unchanged")
+
+const (
+	changeCompressed hints.Hint = "run `zooctl help update` to see how to change a compressed value"
+	quoteValue       hints.Hint = "to store a string, run `zooctl update {path} {quoted}`; to change the type instead, run `zooctl update {path} {cleared}`"
+	changeType       hints.Hint = "to change the type, run `zooctl update {path} {cleared}`"
+)
+
+// rejectCompressed returns err with the compression format of data, or nil if data is not compressed. On a
+// terminal, get decompresses such a value, so the user may take it for text.
+func rejectCompressed(data []byte, err error) error {
+	encoding := content.EncodingOf(data)
+	if encoding == "" {
+		return nil
+	}
+
+	err = fmt.Errorf("%w: it is compressed with %s", err, encoding)
+	return &cli.Failure{Err: err, Hint: changeCompressed.With()}
+}
+
+// updateFlags holds the flags of update.
+type updateFlags struct {
+	fields []string
+}
+
+func newUpdate(a *cli.App) *cobra.Command {
+	var f updateFlags
+	cmd := &cobra.Command{
+		Use:        "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
+		SuggestFor: []string{"patch", "modify", "set", "edit"},
+		Short:      "Change a value without overwriting concurrent changes",
+		Long: `Change a value without overwriting another client's concurrent change (optimistic locking).
+
+zooctl reads the value, changes it and writes it back. If another client has written meanwhile, it
+starts over.
+
+Protect double quotes from your shell, as in --field '.config."retention.ms"="5000"'. zooctl rejects
+a NAME that splits an existing key at its dots. It also rejects a VALUE that would change the type of
+a field, unless VALUE is a JSON string, array, object or null. To turn a string into a number, write
+--field .n=null --field .n=5.
+
+CMD receives the current value on stdin and must print the new value. CMD may run more than once. If
+CMD fails, nothing is written and zooctl returns CMD's exit code. If the output exceeds the maximum
+znode size, zooctl terminates CMD and exits with code 65 (bad data).
+
+update does not decompress values. To change a compressed value, let CMD decompress it and compress
+the result. Set pipefail, so that nothing is written if a step fails.`,
+		Example: `  zooctl update /app/config --field .replicas=5
+  zooctl update /app/config -- sed 's/debug/info/'
+  zooctl update /app/gzipped -- bash -o pipefail -c 'gunzip | sed s/debug/info/ | gzip'`,
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.UsesMutationPipeline, spec.ChecksVersion),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return f.run(a, cmd, args)
+		},
+	}
+
+	cmd.Flags().StringArrayVar(&f.fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value, such as .a.b, .servers[0] or .\"a b\"; a VALUE that is not valid JSON is stored as a string; may be repeated")
+	cli.LeftoversFlag(cmd)
+
+	return cmd
+}
+
+// run changes a znode's value with --field or a filter command.
+func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	args, argv, err := cli.CutAtDash(cmd, args)
+	switch {
+	case err != nil:
+		return err
+	case len(args) != 1:
+		return cli.UsageErrorf(cmd, "expected one PATH, got %d arguments", len(args))
+	case (argv == nil) == (len(f.fields) == 0):
+		return cli.UsageErrorf(cmd, "expected either --field or a command after --")
+	}
+
+	path := a.Path(args[0])
+	code := 0
+	edit, err := setFields(cmd, path, f.fields)
+	if err == nil && argv != nil {
+		edit, err = filterThrough(a, cmd, argv, path, &code)
+	}
+	if err != nil {
+		return err
+	}
+
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	stat, err := g.Update(path, edit)
+	if errors.Is(err, errFilterFailed) {
+		a.Notice("update " + path + ": " + errFilterFailed.Error())
+		return cli.Exit(code)
+	}
+	if err != nil {
+		return err
+	}
+
+	return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
+}
+
+// setFields returns a function that sets fields of a JSON value.
+func setFields(cmd *cobra.Command, path string, assignments []string) (func([]byte) ([]byte, error), error) {
+	type assignment struct {
+		field       content.FieldPath
+		name, value string
+	}
+	var all []assignment
+	for _, text := range assignments {
+		name, value, ok := cutAssignment(text)
+		if !ok {
+			return nil, cli.UsageErrorf(cmd, "--field %s: expected NAME=VALUE", text)
+		}
+		if operator := operatorAtEnd().FindString(name); operator != "" {
+			return nil, operatorError(cmd, text, strings.TrimSuffix(name, operator), operator, value)
+		}
+		if strings.HasPrefix(value, "=") {
+			return nil, cli.UsageErrorf(cmd, `--field %s: use a single = to set a field; quote a value that begins with =: '%s="%s"'`, text, name, value)
+		}
+
+		field, err := content.ParseField(name)
+		if err != nil {
+			return nil, cli.UsageErrorf(cmd, "--field: %v", err)
+		}
+		all = append(all, assignment{field, name, value})
+	}
+
+	return func(data []byte) ([]byte, error) {
+		for i, f := range all {
+			err := mutation.CheckField(data, f.field, f.name, f.value)
+			if change, ok := errors.AsType[*mutation.TypeChangeError](err); ok {
+				return nil, &cli.Failure{Err: err, Hint: typeChangeHint(path, assignments, i, change)}
+			}
+			if err != nil {
+				return nil, &cli.UsageError{Reason: err.Error(), Hint: failure.HelpHint(cli.CommandName(cmd))}
+			}
+
+			changed, err := content.SetField(data, f.field, f.value)
+			if err != nil {
+				return nil, cmp.Or(rejectCompressed(data, err), err)
+			}
+			data = changed
+		}
+		return data, nil
+	}, nil
+}
+
+// typeChangeHint returns the commands that repeat an update whose assignment at the given index was rejected.
+func typeChangeHint(path string, assignments []string, index int, change *mutation.TypeChangeError) string {
+	replacedWith := func(replacements ...string) (flags []string) {
+		for _, text := range slices.Concat(assignments[:index], replacements, assignments[index+1:]) {
+			flags = append(flags, "--field", text)
+		}
+		return flags
+	}
+
+	cleared := replacedWith(change.Field+"=null", assignments[index])
+	if !change.NeedsQuotes {
+		return changeType.With(path, cleared)
+	}
+
+	name, value, _ := cutAssignment(assignments[index])
+	return quoteValue.With(path, replacedWith(name+`="`+strings.TrimSpace(value)+`"`), cleared)
+}
+
+// operatorAtEnd matches the end of a field name if it is whitespace or the start of a jq operator such as +=
+// or |=.
+var operatorAtEnd = lazyregexp.New(`\s*(?:[-+*/%|]|//)\s*$|\s+$`)
+
+// operatorError returns the usage error for a jq-style assignment, whose operator would otherwise become part
+// of the field name.
+func operatorError(cmd *cobra.Command, text, name, operator, value string) error {
+	if strings.TrimSpace(operator) == "" {
+		return cli.UsageErrorf(cmd, "--field %s: remove the spaces around the equals sign, as in --field %s", text, shellquote.Word(name+"="+strings.TrimSpace(value)))
+	}
+	return cli.UsageErrorf(cmd, `--field %s: only plain assignment with = is supported; to compute a value, use: update PATH -- jq %s; if the character before = is part of the field name, put the name in double quotes`, text, shellquote.Quote(text))
+}
+
+// fieldName matches up to the first "=" outside quotes.
+var fieldName = lazyregexp.New(`^([.\[]"(\\.|[^"\\])*"|[^=])*`)
+
+func cutAssignment(text string) (name, value string, ok bool) {
+	name = fieldName().FindString(text)
+	value, ok = strings.CutPrefix(text[len(name):], "=")
+	return name, value, ok
+}
+
+// filterThrough returns a function that pipes a value through the command argv. If the command fails, the
+// function stores its exit code in *code and returns errFilterFailed.
+func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, code *int) (func([]byte) ([]byte, error), error) {
+	if err := (runner.Command{Argv: argv}).Check(); err != nil {
+		return nil, err
+	}
+	t, err := a.Target(cmd.Context())
+
+	return func(data []byte) ([]byte, error) {
+		ctx, stop := context.WithCancelCause(cmd.Context())
+		defer stop(nil)
+
+		out := &valueBuffer{limit: a.MaxValue(ctx), onFull: stop}
+		run := a.ChildCommand(t, argv)
+		run.Env = append(run.Env, "ZOOCTL_PATH="+path)
+		run.Stdin, run.Stdout = bytes.NewReader(data), out
+
+		status, err := cli.RunStep(ctx, a, run)
+		switch {
+		case out.err != nil:
+			return nil, out.err
+		case err == nil && status != 0:
+			*code, err = status, errFilterFailed
+		case err == nil && len(out.data) == 0 && len(data) > 0:
+			a.Notice("update " + path + ": the command has printed nothing, so the value becomes empty")
+		}
+		return out.data, err
+	}, err
+}
+
+// valueBuffer is an io.Writer that collects a new znode value. If the value exceeds limit bytes, it calls
+// onFull and rejects further writes.
+type valueBuffer struct {
+	limit  int
+	onFull func(error)
+
+	data []byte
+	err  error
+}
+
+func (b *valueBuffer) Write(p []byte) (int, error) {
+	if b.err == nil && len(b.data)+len(p) > b.limit {
+		b.err = fmt.Errorf("%w: the command prints more than the %d bytes that a server accepts; the znode is unchanged", ops.ErrTooLarge, b.limit)
+		b.onFull(b.err)
+	}
+	if b.err != nil {
+		return 0, b.err
+	}
+	b.data = append(b.data, p...)
+	return len(p), nil
+}

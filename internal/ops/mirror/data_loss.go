@@ -1,0 +1,150 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+
+	"github.com/zooctl/zooctl/internal/ops/folder"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/watch"
+)
+
+// These manifest entries let a restarted mirror distinguish a data loss from a deletion. Like the source
+// entry, they cannot collide with a file name.
+const (
+	pzxidEntryPrefix = "/pzxid/"    // followed by the Pzxid of the subtree's root
+	dataLostEntry    = "/data-lost" // the files are being kept; later writes could hide the loss from the Pzxid
+)
+
+// Guard keeps a mirror's files while the servers have lost the subtree. The files may be the last copy.
+type Guard struct {
+	Top, Dir string
+	// OtherSource means that Dir was mirrored from other servers, whose zxids are not comparable.
+	OtherSource bool
+	// OnWait is called before the guard waits for the subtree. If it is nil, the guard changes no file, and
+	// fails with [ops.ErrNoNode] instead of waiting.
+	OnWait func()
+}
+
+// OnEmpty is a function for [watch.Options.OnEmpty]. After a data loss, it waits until Top has a value or a
+// child again.
+func (g Guard) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
+	if keep, err := g.mustKeepFiles(ctx, c, dataLost); err != nil || !keep {
+		return err
+	}
+	if g.OnWait == nil {
+		return &ops.Error{Op: "mirror", Path: g.Top, Err: errLostSubtree}
+	}
+	g.OnWait()
+
+	ctx, cancelWatches := context.WithCancel(ctx)
+	defer cancelWatches()
+	stat, exists, changed, err := c.ExistsW(ctx, g.Top)
+	var childAdded <-chan ops.Event
+	var names []string
+	if exists {
+		names, stat, childAdded, err = c.ChildrenW(ctx, g.Top)
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return ops.Join(g.Top, name) == "/zookeeper" })
+
+	if err == nil && len(names) == 0 && stat.DataLength == 0 {
+		select {
+		case <-changed:
+		case <-childAdded:
+		}
+	} else if err != nil && !errors.Is(err, ops.ErrNoNode) && !errors.Is(err, ops.ErrNoAuth) {
+		return err
+	}
+	return ops.ErrMissed // the watcher reads the subtree again
+}
+
+var errLostSubtree = errtext.New(ops.ErrNoNode, "%v, or it is empty: the servers have lost data, so the files are kept", ops.ErrNoNode)
+
+// mustKeepFiles reports whether Dir has files from before a data loss, and records the loss in the manifest.
+func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (bool, error) {
+	written := manifestOf(g.Top, g.Dir)
+	if written == nil {
+		return false, nil
+	}
+	defer func() { _ = written.root.Close() }() // the manifest is not buffered
+	defer written.close()
+
+	if written.has(dataLostEntry) {
+		return true, nil
+	}
+
+	pzxid := written.pzxid()
+	if pzxid == 0 {
+		return false, nil
+	}
+
+	var err error
+	if !dataLost && !g.OtherSource {
+		dataLost, err = c.RolledBack(ctx, g.Top, pzxid)
+	}
+	if !dataLost || g.OnWait == nil {
+		return dataLost, err
+	}
+
+	// Append instead of compacting, because a running Mirror has the same file open.
+	if written.file, err = written.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0); err == nil {
+		_, err = written.file.WriteString("+" + dataLostEntry + "\n")
+	}
+	return true, err
+}
+
+// recordPzxid records which state of the subtree the directory holds after events, which are nil for the first
+// copy. An empty subtree has no files to protect, and gets no entry. After a full read, recordPzxid also
+// removes the mark that a Guard may have appended.
+func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
+	if m.watcher.IsDenied(m.rootZnode) {
+		return nil
+	}
+
+	root, _ := m.watcher.Get(m.rootZnode)
+	afterFullRead := events == nil || slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Gap })
+	pzxid := root.Stat.Pzxid
+	if !afterFullRead {
+		pzxid = max(pzxid, m.pzxid)
+		for _, e := range events { // the watcher does not reread the parent of a new child
+			if ops.Parent(e.Path) == m.rootZnode {
+				pzxid = max(pzxid, e.Stat.Czxid)
+			}
+		}
+	}
+
+	if root.Stat.NumChildren == 0 && len(root.Data) == 0 {
+		pzxid = 0
+	}
+
+	// A child that was created and deleted again must not change the directory.
+	if m.pzxid != 0 && !m.written.filesChanged {
+		pzxid = min(pzxid, m.pzxid)
+	}
+	m.written.filesChanged = false
+
+	if pzxid != m.pzxid {
+		err = m.written.remove(fmt.Sprint(pzxidEntryPrefix, m.pzxid))
+	}
+	m.pzxid = pzxid
+	if err == nil && pzxid != 0 {
+		err = m.written.add(fmt.Sprint(pzxidEntryPrefix, pzxid))
+	}
+
+	if err != nil || !afterFullRead {
+		return err
+	}
+	delete(m.written.names, dataLostEntry)
+	return m.written.compact()
+}
+
+// pzxid returns the recorded Pzxid, or 0 if the entry is missing or damaged.
+func (m *manifest) pzxid() int64 {
+	n, _ := strconv.ParseInt(m.value(pzxidEntryPrefix), 10, 64)
+	return n
+}
