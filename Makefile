@@ -20,7 +20,7 @@ cache := $(CURDIR)/.cache
 # 'go test' with all cores busy.
 gotest := scripts/ci/gotest
 # The packages that have command scripts.
-scripted := $(patsubst %/testdata/script,./%,$(wildcard cmd/testdata/script cmd/*/testdata/script))
+scripted := $(patsubst %/testdata/script,./%,$(wildcard cmd/testdata/script cmd/internal/*/testdata/script))
 # The packages in which most goroutines share memory.
 concurrent := ./internal/server ./internal/server/consensus ./internal/proxy ./ops ./ops/watch ./internal/wire/relay \
 	./recipes ./recipes/lease ./recipes/pool ./recipes/queue ./recipes/runner ./shell

@@ -29,12 +29,16 @@ var allowedImports = map[string][]string{
 }
 
 var commandGroups = []string{
-	"cmd/internal/admin", "cmd/internal/browse", "cmd/internal/cluster", "cmd/internal/coord", "cmd/internal/repl", "cmd/internal/work", "cmd/internal/zkcli", "cmd/internal/znode",
+	"cmd/internal/admin", "cmd/internal/browse", "cmd/internal/cluster", "cmd/internal/coord",
+	"cmd/internal/repl", "cmd/internal/work", "cmd/internal/zkcli", "cmd/internal/znode",
 }
 
 // isLogic reports whether pkg is an internal package that must not depend on command-line parsing.
 func isLogic(pkg string) bool {
-	return strings.Contains(pkg, "/internal/") && !within(pkg, "cmd/internal/cmdline")
+	if within(pkg, commandGroups...) {
+		return !slices.Contains(commandGroups, pkg)
+	}
+	return strings.Contains(pkg, "/internal/") && pkg != "cmd/internal/cli" && !within(pkg, "cmd/internal/cmdline")
 }
 
 // sharedLibraries lists the third-party libraries that several of our packages may import. Every other third-party
@@ -50,9 +54,15 @@ func within(pkg string, dirs ...string) bool {
 
 // layerOf returns the top-level directory whose import rules apply to pkg.
 func layerOf(pkg string) string {
-	if within(pkg, "internal/proxy") {
+	switch {
+	case within(pkg, "internal/proxy", "internal/server", "internal/chaos"):
 		return "localcluster"
+	case within(pkg, "internal/ops", "internal/wire"):
+		return "ops"
+	case within(pkg, "internal/recipes"):
+		return "recipes"
 	}
+
 	dir, _, _ := strings.Cut(pkg, "/")
 	return dir
 }

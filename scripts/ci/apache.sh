@@ -41,16 +41,16 @@ if [ "$selection" = slow ]; then
 fi
 
 # These packages have the most used commands, and the comparisons of the embedded servers with Apache ZooKeeper.
-commands=(./cmd/{coord,zkcli,znode})
+commands=(./cmd/internal/{coord,zkcli,znode})
 libraries=(./localcluster ./scripts/e2e/peers ./scripts/differ)
 if [ "$selection" = sample ]; then
   tests=$(scripts/ci/find-tests.sh 'testkind[.]ApacheJars[(]')
   mapfile -t packages < <(cut -d' ' -f1 <<<"$tests" | sort -u)
   single=(-p 2 -parallel 2 -run "^($(cut -d' ' -f2 <<<"$tests" | paste -sd'|' -))\$" "${packages[@]}")
 else
-  commands+=(./cmd ./cmd/{cluster,cluster/internal/control,internal/e2e,internal/e2e/safeguards,repl,work})
-  libraries+=(./recipes/... ./ops/... ./scripts/examples)
-  single=(-run '^TestScript$' ./cmd/{admin,browse}) # their other tests run on embedded servers
+  commands+=(./cmd ./cmd/internal/{cluster,cluster/internal/control,e2e,e2e/safeguards,repl,work})
+  libraries+=(./recipes/... ./ops/... ./internal/{ops,recipes,wire}/... ./scripts/examples)
+  single=(-run '^TestScript$' ./cmd/internal/{admin,browse}) # their other tests run on embedded servers
 fi
 
 gotest=(scripts/ci/gotest -short -count=1 -timeout 30m)

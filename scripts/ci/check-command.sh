@@ -47,7 +47,7 @@ step "hints and script conventions" \
   gotest -run '^TestEveryCommandSuggested|^TestMessagesThatSuggest|^TestAllTxtarScripts|^TestScriptNames' ./internal/testutil/hinttest ./scripts/scripttest
 
 # The first step reports a missing script.
-for script in cmd/testdata/script/"$id".txtar cmd/*/testdata/script/"$id".txtar; do
+for script in cmd/testdata/script/"$id".txtar cmd/internal/*/testdata/script/"$id".txtar; do
   [ -e "$script" ] || continue
   for via in cli shell; do
     ZOOCTL_TEST_VIA=$via step "$script ($via)" \

@@ -41,7 +41,7 @@ func alternatives(pattern string) (all []string) {
 // 'go test' ignores a pattern that matches nothing, so renaming a test could silently remove it from a CI step.
 func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 	names := strings.Fields(string(must.Get(exec.Command("./find-tests.sh", "^func Test").Output())(t)))
-	for _, file := range must.Get(filepath.Glob(root + "cmd/*/testdata/script/*.txtar"))(t) {
+	for _, file := range must.Get(filepath.Glob(root + "cmd/internal/*/testdata/script/*.txtar"))(t) {
 		names = append(names, "TestScript/cli/"+strings.TrimSuffix(filepath.Base(file), ".txtar"))
 	}
 

@@ -51,7 +51,7 @@ func TestLintReportsShellInvocationWithoutErrexitOption(t *testing.T) {
 // TestAllTxtarScriptsPassLintChecks checks that every txtar script has valid marker comments, such as "# servers: 3",
 // and passes -e or +e to each shell that runs several commands.
 func TestAllTxtarScriptsPassLintChecks(t *testing.T) {
-	for _, dir := range []string{"cmd/testdata", "cmd/testdata/*", "cmd/*/testdata/script", "testdata/hints"} {
+	for _, dir := range []string{"cmd/testdata", "cmd/testdata/*", "cmd/internal/*/testdata/script", "testdata/hints"} {
 		files := must.Get(filepath.Glob("../../" + dir + "/*.txtar"))(t)
 		require.NotEmpty(t, files, "scripts in %s", dir)
 		for _, file := range files {
@@ -66,7 +66,7 @@ func TestAllTxtarScriptsPassLintChecks(t *testing.T) {
 // 'make test-clickhouse' and 'make compat' run the scripts of all packages together, and identify them by name.
 func TestScriptNamesAreUniqueAcrossPackages(t *testing.T) {
 	seen := map[string]string{}
-	for _, dir := range []string{"cmd", "cmd/*"} {
+	for _, dir := range []string{"cmd", "cmd/internal/*"} {
 		files := must.Get(filepath.Glob("../../" + dir + "/testdata/script/*.txtar"))(t)
 		require.NotEmpty(t, files, "scripts in %s", dir)
 		for _, file := range files {

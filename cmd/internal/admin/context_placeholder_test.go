@@ -15,7 +15,7 @@ import (
 func TestPlaceholderForAStorePasswordIsNamed(t *testing.T) {
 	t.Parallel()
 	const right = "apassword"
-	stores := filepath.ToSlash(must.Get(filepath.Abs("../../internal/auth/keystore/testdata"))(t))
+	stores := filepath.ToSlash(must.Get(filepath.Abs("../../../internal/auth/keystore/testdata"))(t))
 
 	for name, c := range map[string]struct {
 		keyStore, keyPassword, trustPassword string

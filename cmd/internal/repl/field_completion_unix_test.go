@@ -68,7 +68,7 @@ func TestTabCompletesAKeyAfterItsOwnDot(t *testing.T) {
 
 func TestManualShowsACompletedFieldThatCanBeTyped(t *testing.T) {
 	t.Parallel()
-	page := must.Get(os.ReadFile("../../docs/guides/shell.md"))(t)
+	page := must.Get(os.ReadFile("../../../docs/guides/shell.md"))(t)
 	example := regexp.MustCompile("`(\\.config\\S+)`\\s+becomes\\s+`(\\S+)`").FindStringSubmatch(string(page))
 	require.NotNil(t, example, "the manual's example of a completed field")
 	typed, completed := example[1], example[2]

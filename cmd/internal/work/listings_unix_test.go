@@ -80,7 +80,7 @@ func TestPoolLsShowsShardKeysOnATerminal(t *testing.T) {
 func TestPromtoolAcceptsTheMetricsOfStatus(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	promtool := testkind.Program(t, "../../.cache/bin/promtool")
+	promtool := testkind.Program(t, "../../../.cache/bin/promtool")
 
 	e := startEnsemble(t)
 	e.piped("queue push /q item", 0)

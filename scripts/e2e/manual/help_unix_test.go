@@ -18,7 +18,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/zooctl/zooctl/cmd"
-	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/scripts/internal/transcript"
@@ -110,7 +109,7 @@ type helpPage struct {
 }
 
 func pageOf(c *cobra.Command) helpPage {
-	page := helpPage{name: cli.CommandName(c), atPrompt: !strings.HasPrefix(cmd.Synopsis(c), "zooctl")}
+	page := helpPage{name: strings.TrimPrefix(c.CommandPath(), "zooctl "), atPrompt: !strings.HasPrefix(cmd.Synopsis(c), "zooctl")}
 	if !c.HasParent() {
 		page.name = c.Name()
 	}

@@ -155,7 +155,7 @@ func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo")
-	const cmdDir = "../../../"
+	const cmdDir = "../../"
 	files, _ := filepath.Glob(cmdDir + "znode/*.go")
 	more, _ := filepath.Glob(cmdDir + "browse/*.go")
 

@@ -138,7 +138,7 @@ func FuzzRequest(f *testing.F) {
 }
 
 func TestEveryControlProtocolRequestIsDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/reference/control-protocol.md")
+	page, err := os.ReadFile("../../../../../docs/reference/control-protocol.md")
 	require.NoError(t, err)
 	for name, op := range operations {
 		for word := range strings.FieldsSeq(name + " " + op.required + " " + op.optional) {
