@@ -1,6 +1,6 @@
-// Package server (not for other programs) implements the embedded ZooKeeper server. It serves the client protocol
-// and replicates the znode tree with its peers. Fill in a [Config], call [Start], and shut down with [Server.Stop].
-// To run a whole ensemble, use package localcluster or clustertest.
+// Package server implements the embedded ZooKeeper server. It serves the client protocol and replicates the znode tree
+// with its peers. Fill in a [Config], call [Start], and shut down with [Server.Stop]. To run a whole ensemble, use
+// package localcluster or clustertest.
 //
 // This package connects clients to its subpackages: [consensus] replicates the write log to a quorum, [tree]
 // is the state machine that applies writes to znodes, [watch] is the watch table, and [session] tracks

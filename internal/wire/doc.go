@@ -1,5 +1,5 @@
-// Package wire (not for other programs) encodes and decodes the ZooKeeper client protocol: frames, records, opcodes,
-// error codes and event types.
+// Package wire encodes and decodes the ZooKeeper client protocol: frames, records, opcodes, error codes and event
+// types.
 //
 // Both the client and the embedded server use it, and tests compare it with frames captured from Apache
 // ZooKeeper. It guarantees the following:

@@ -1,5 +1,5 @@
-// Package admin (not for other programs) implements the commands that manage connection settings and administer
-// ensembles, such as context, health, doctor and reconfig.
+// Package admin implements the commands that manage connection settings and administer ensembles, such as context,
+// health, doctor and reconfig.
 package admin
 
 import (

@@ -1,5 +1,5 @@
-// Package browse (not for other programs) implements "zooctl browse", a full-screen znode browser. A single
-// goroutine owns the UI state. Requests run in the background, so key handling never waits for a server.
+// Package browse implements "zooctl browse", a full-screen znode browser. A single goroutine owns the UI state.
+// Requests run in the background, so key handling never waits for a server.
 package browse
 
 import (

@@ -1,5 +1,5 @@
-// Package cluster (not for other programs) implements the cluster, server and proxy commands, which run ZooKeeper
-// servers or a proxy on this machine.
+// Package cluster implements the cluster, server and proxy commands, which run ZooKeeper servers or a proxy on this
+// machine.
 package cluster
 
 import (

@@ -1,6 +1,6 @@
-// Package config (not for other programs) reads and writes the user's contexts (named connection settings) and the
-// choice of default ensemble. [Find] returns the [Dirs] whose methods access both. Contexts are stored in
-// config.yaml in the user's configuration directory. The choice is a one-line file in the state directory.
+// Package config reads and writes the user's contexts (named connection settings) and the choice of default ensemble.
+// [Find] returns the [Dirs] whose methods access both. Contexts are stored in config.yaml in the user's configuration
+// directory. The choice is a one-line file in the state directory.
 //
 // The package guarantees:
 //

@@ -1,5 +1,4 @@
-// Package coord (not for other programs) implements the coordination commands: lock, semaphore, elect, barrier,
-// latch, group and counter.
+// Package coord implements the coordination commands: lock, semaphore, elect, barrier, latch, group and counter.
 package coord
 
 import (

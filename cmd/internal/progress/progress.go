@@ -1,4 +1,4 @@
-// Package progress (not for other programs) shows a progress bar on a terminal. [Start] creates a [Bar].
+// Package progress shows a progress bar on a terminal. [Start] creates a [Bar].
 package progress
 
 import (

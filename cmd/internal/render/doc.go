@@ -1,6 +1,6 @@
-// Package render (not for other programs) formats command results. A command describes its result once as a [View],
-// such as a [Table] or a [Record], and a [Printer] writes it as text, JSON, YAML, a bordered table or wide text.
-// Commands and formats are therefore independent of each other.
+// Package render formats command results. A command describes its result once as a [View], such as a [Table] or a
+// [Record], and a [Printer] writes it as text, JSON, YAML, a bordered table or wide text. Commands and formats are
+// therefore independent of each other.
 //
 // On a terminal, text output has headings, colour and relative times, and control bytes are escaped. In a
 // pipe it has the same rows, one per line, with tab-separated cells. JSON and YAML contain all fields in the

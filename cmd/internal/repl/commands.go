@@ -1,5 +1,5 @@
-// Package repl (not for other programs) implements the shell and demo commands ([Catalog]) and the shell built-ins
-// such as cd and jobs ([ShellCommands]). The line editor is in package shell.
+// Package repl implements the shell and demo commands ([Catalog]) and the shell built-ins such as cd and jobs
+// ([ShellCommands]). The line editor is in package shell.
 package repl
 
 import (

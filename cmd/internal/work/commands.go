@@ -1,4 +1,4 @@
-// Package work (not for other programs) implements the queue, pool and status commands.
+// Package work implements the queue, pool and status commands.
 package work
 
 import (

@@ -1,6 +1,5 @@
-// Package zkcli (not for other programs) is a drop-in replacement for Apache ZooKeeper's zkCli.sh, for scripts that
-// parse its output. It has the same flags, commands, stdout and exit codes. zooctl's native commands are in the
-// other packages.
+// Package zkcli is a drop-in replacement for Apache ZooKeeper's zkCli.sh, for scripts that parse its output. It has the
+// same flags, commands, stdout and exit codes. zooctl's native commands are in the other packages.
 package zkcli
 
 import (

@@ -1,4 +1,4 @@
-// Package znode (not for other programs) implements the commands that read, write and watch znodes.
+// Package znode implements the commands that read, write and watch znodes.
 package znode
 
 import (

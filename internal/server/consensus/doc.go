@@ -1,6 +1,6 @@
-// Package consensus (not for other programs) implements a replicated log on top of the Raft library, which no other
-// package uses. It orders the proposals from all servers, persists them on a quorum, and applies them to a state
-// machine on each server. [Start] runs a [Node] that feeds a [Machine].
+// Package consensus implements a replicated log on top of the Raft library, which no other package uses. It orders the
+// proposals from all servers, persists them on a quorum, and applies them to a state machine on each server. [Start]
+// runs a [Node] that feeds a [Machine].
 //
 // Guarantees:
 //

@@ -1,4 +1,4 @@
-// Package metrics (not for other programs) collects a server's metrics and writes them in Prometheus format.
+// Package metrics collects a server's metrics and writes them in Prometheus format.
 //
 // A [Summary] is a lock-free histogram of durations. A [Sample] is one named value. A [Registry] writes one
 // server's samples in the Prometheus text format, using the names of Apache ZooKeeper's metrics provider.

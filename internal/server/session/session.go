@@ -1,5 +1,5 @@
-// Package session (not for other programs) tracks session deadlines on the leader. A [Clock] finds the sessions that
-// have been inactive for longer than their timeout.
+// Package session tracks session deadlines on the leader. A [Clock] finds the sessions that have been inactive for
+// longer than their timeout.
 //
 // A Clock is a passive data structure: it starts no goroutines, takes no locks and closes no sessions.
 // Callers pass in the current time, so tests do not have to wait.

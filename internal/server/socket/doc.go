@@ -1,3 +1,3 @@
-// Package socket (not for other programs) provides socket I/O with low scheduler overhead. [TryWriter] writes as
-// much as a socket accepts without blocking, which avoids handing the data to another goroutine.
+// Package socket provides socket I/O with low scheduler overhead. [TryWriter] writes as much as a socket accepts
+// without blocking, which avoids handing the data to another goroutine.
 package socket

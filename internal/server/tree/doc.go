@@ -1,5 +1,5 @@
-// Package tree (not for other programs) implements the embedded server's state machine. [Tree.Apply] applies
-// transactions to znodes and sessions.
+// Package tree implements the embedded server's state machine. [Tree.Apply] applies transactions to znodes and
+// sessions.
 //
 // The state machine is deterministic: the same transactions produce the same tree and results on every
 // server. Any input that could differ between servers, such as the term, time, session and connection, is

@@ -1,4 +1,4 @@
-// Package watch (not for other programs) implements a server's watch [Table].
+// Package watch implements a server's watch [Table].
 //
 // Watches are not replicated. A server registers the watches of its own connections and fires them in the
 // order in which it applies changes. A watch fires once unless it is persistent. The package does no I/O and

@@ -1,5 +1,5 @@
-// Package zoocfg (not for other programs) parses zoo.cfg, the Apache ZooKeeper server configuration, following
-// version 3.9. [Parse] returns a [Config] and warnings.
+// Package zoocfg parses zoo.cfg, the Apache ZooKeeper server configuration, following version 3.9. [Parse] returns a
+// [Config] and warnings.
 //
 // No key in a file is skipped silently. Each key takes effect, is ignored with a warning that explains why
 // that is harmless, or is rejected because it is unsupported and ignoring it would change the server's

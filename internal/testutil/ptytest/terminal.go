@@ -1,8 +1,7 @@
 //go:build linux || darwin
 
-// Package ptytest (not for other programs) runs programs on a pseudo-terminal for tests. [Start] launches a program,
-// [Terminal.Send] types input, and [Terminal.Expect] waits for output. The package records raw bytes and does not
-// emulate a screen.
+// Package ptytest runs programs on a pseudo-terminal for tests. [Start] launches a program, [Terminal.Send] types
+// input, and [Terminal.Expect] waits for output. The package records raw bytes and does not emulate a screen.
 package ptytest
 
 import (

@@ -1,6 +1,6 @@
-// Package relay (not for other programs) is a frame-level proxy between ZooKeeper clients and one server. [Start]
-// runs it, and a [Handler] can forward, alter or drop each frame. The relay itself changes nothing and does not need
-// to understand the operations. 'zooctl proxy' and the test proxies are built on it.
+// Package relay is a frame-level proxy between ZooKeeper clients and one server. [Start] runs it, and a [Handler] can
+// forward, alter or drop each frame. The relay itself changes nothing and does not need to understand the operations.
+// 'zooctl proxy' and the test proxies are built on it.
 package relay
 
 import (

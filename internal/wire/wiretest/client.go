@@ -1,6 +1,6 @@
-// Package wiretest (not for other programs) provides protocol-level test helpers. [Client] is a raw ZooKeeper client
-// that sends only the frames it is given and exposes every frame it receives; it never pings or reconnects. [Proxy]
-// counts requests and injects network faults.
+// Package wiretest provides protocol-level test helpers. [Client] is a raw ZooKeeper client that sends only the frames
+// it is given and exposes every frame it receives; it never pings or reconnects. [Proxy] counts requests and injects
+// network faults.
 package wiretest
 
 import (

@@ -1,7 +1,7 @@
 //go:build linux || darwin
 
-// Package screentest (not for other programs) runs a full-screen program in a terminal emulator, so that tests can
-// check the screen. See [Start].
+// Package screentest runs a full-screen program in a terminal emulator, so that tests can check the screen. See
+// [Start].
 package screentest
 
 import (

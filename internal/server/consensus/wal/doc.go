@@ -1,5 +1,4 @@
-// Package wal (not for other programs) implements a segmented write-ahead log. [Open] replays a log, and
-// [Log.Append] adds records to it.
+// Package wal implements a segmented write-ahead log. [Open] replays a log, and [Log.Append] adds records to it.
 //
 // Guarantees, unless [Options.NoSync] is set:
 //

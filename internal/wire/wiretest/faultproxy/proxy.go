@@ -1,6 +1,5 @@
-// Package faultproxy (not for other programs) is a fault-injecting proxy for tests. [New] starts it with [Rules]
-// that decide how each request is handled; replies keep their order. [Keeper] returns rules that imitate ClickHouse
-// Keeper.
+// Package faultproxy is a fault-injecting proxy for tests. [New] starts it with [Rules] that decide how each request is
+// handled; replies keep their order. [Keeper] returns rules that imitate ClickHouse Keeper.
 package faultproxy
 
 import (
