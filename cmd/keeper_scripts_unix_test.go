@@ -31,8 +31,12 @@ func keeperExceptions(t *testing.T) (files []string) {
 			continue
 		}
 
-		pkg, name := filepath.Split(strings.TrimPrefix(entry, "cmd/"))
-		file := pkg + "testdata/script/" + name + ".txtar"
+		pkg, name := filepath.Split(entry)
+		file := "testdata/script/" + name + ".txtar"
+		if pkg != "cmd/" {
+			file = "internal/" + pkg + file
+		}
+
 		require.FileExists(t, file, "script for %q in keeper_exceptions.txt", entry)
 		require.NotContains(t, files, file, "keeper_exceptions.txt lists %q twice", entry)
 		files = append(files, file)
@@ -63,7 +67,7 @@ func TestKeeperScripts(t *testing.T) {
 		})
 	}
 
-	scripts := append(must.Get(filepath.Glob("testdata/script/*.txtar"))(t), must.Get(filepath.Glob("*/testdata/script/*.txtar"))(t)...)
+	scripts := append(must.Get(filepath.Glob("testdata/script/*.txtar"))(t), must.Get(filepath.Glob("internal/*/testdata/script/*.txtar"))(t)...)
 	ensemble.Run(t, "cli", false, slices.DeleteFunc(scripts, func(file string) bool { return slices.Contains(exceptions, file) }))
 }
 

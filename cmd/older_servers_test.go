@@ -27,13 +27,13 @@ func TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions(t *testing.T) {
 
 	for _, version := range versions {
 		t.Run(version, func(t *testing.T) {
-			scripts := []string{"coord/testdata/script/lock_run.txtar"}
+			scripts := []string{"internal/coord/testdata/script/lock_run.txtar"}
 			if version == "3.4" {
 				scripts = append(scripts, "testdata/zookeeper34.txtar")
 			}
 			for _, name := range names {
 				if version != "3.4" || (name != "create" && name != "txn") { // these two scripts need container znodes, which 3.4 lacks
-					scripts = append(scripts, "znode/testdata/script/"+name+".txtar")
+					scripts = append(scripts, "internal/znode/testdata/script/"+name+".txtar")
 				}
 			}
 

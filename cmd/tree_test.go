@@ -115,7 +115,7 @@ func sourceOf(name string) string {
 // findInPackages looks for a file in the packages that have test scripts. It returns the path relative to the
 // repository, or "".
 func findInPackages(file string) string {
-	scriptDirs, _ := filepath.Glob("*/testdata/script")
+	scriptDirs, _ := filepath.Glob("internal/*/testdata/script")
 	for _, scripts := range append(scriptDirs, "testdata/script") {
 		name := path.Join(filepath.ToSlash(scripts), "../..", file)
 		if _, err := os.Stat(name); err == nil {
