@@ -27,9 +27,9 @@ znode.
 'use -' returns to the previous ensemble. Only this shell is affected. To change the default for
 other shells and commands, run 'context use'.
 
-If you specify the server addresses of a context that you used earlier in an interactive shell, the
-context's credentials and its read-only or protected setting still apply. In a script, those
-safeguards do not apply, and zooctl prints a warning.`,
+If you specify the server addresses of a context that you used earlier in the shell, the
+context's read-only or protected setting still applies. In an interactive shell, so do its
+credentials.`,
 		Example: `  use prod
   use zk1:2181/app`,
 		GroupID:           cli.GroupShell,

@@ -25,9 +25,11 @@ func newACL(a *cli.App) *cobra.Command {
 		Short:      "Show and change access control lists",
 		Long: `Control who may read and change znodes.
 
-A znode does not inherit its parent's access control list (ACL). Each ENTRY in an ACL has the form
-SCHEME:ID:PERMISSIONS. The permissions are c (create), d (delete), r (read), w (write) and a
-(admin). If you omit PERMISSIONS, the entry grants all of them.
+Each znode has its own access control list (ACL), which does not protect its children. When zooctl
+creates a znode below a restricted parent, it copies the parent's ACL.
+
+Each ENTRY in an ACL has the form SCHEME:ID:PERMISSIONS. The permissions are c (create), d (delete),
+r (read), w (write) and a (admin). If you omit PERMISSIONS, the entry grants all of them.
 
   world:anyone:r       every client may read
   ip:10.0.0.0/8:rw     clients in this network may read and write

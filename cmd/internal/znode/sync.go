@@ -15,10 +15,10 @@ func newSync(a *cli.App) *cobra.Command {
 		Use:   "sync [PATH]",
 		Short: "Have the server catch up with the leader",
 		Long: `Wait for the connected server to catch up with the leader, so that later reads in this shell
-see earlier writes. On the leader itself, Apache ZooKeeper can still briefly miss a write that
-another client has just made.
+see earlier writes.
 
-ZooKeeper syncs the whole tree regardless of PATH. Outside the shell, pass --sync to the read
+On the leader itself, Apache ZooKeeper can still briefly miss a write that another client has just
+made. ZooKeeper syncs the whole tree regardless of PATH. Outside the shell, pass --sync to the read
 command instead.`,
 		Example: `  zooctl sync
   zooctl get --sync /app/config`,
