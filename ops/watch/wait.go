@@ -72,7 +72,10 @@ func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 
 	for missing := evaluate(false); ; {
 		if !since.IsZero() && time.Since(since) >= opts.Stable {
-			return lost.check(w)
+			if err := lost.check(w); err == nil || !lost.isReturning(ctx, w) {
+				return err
+			}
+			since = time.Time{} // decide again after its event
 		}
 		if opts.Once {
 			return opts.unmetError(missing)

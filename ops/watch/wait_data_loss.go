@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -48,4 +49,15 @@ func (l lostZnodes) check(w *Watcher) error {
 		}
 	}
 	return nil
+}
+
+// isReturning reports whether a lost znode exists again, although its event has not been processed. The events of one
+// transaction can arrive in separate batches.
+func (l lostZnodes) isReturning(ctx context.Context, w *Watcher) bool {
+	if w.conn == nil {
+		return false
+	}
+
+	found, err := w.conn.ReadAll(ctx, slices.Collect(maps.Keys(l)), ops.Want{Stat: true})
+	return err == nil && slices.ContainsFunc(found, func(f ops.Found) bool { return f.Err == nil })
 }

@@ -3,7 +3,9 @@ package watch_test
 import (
 	"context"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -68,4 +70,54 @@ func TestWaitFailsOnlyIfLostZnodesSatisfyIt(t *testing.T) {
 			assert.ErrorIs(t, watch.WaitOn(ctx, w, c.opts), c.want, "result of the wait")
 		})
 	}
+}
+
+func TestWaitDoesNotFailForALostZnodeWhoseReturnItHasYetToProcess(t *testing.T) {
+	testkind.Embedded(t, "needs new ensembles with low zxids")
+	testkind.Slow(t)
+	t.Parallel()
+
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	defer cancel()
+	server := clustertest.Start(t, 1)
+
+	create := func(path, value string) {
+		must.Get(dial(t, server).Create(ctx, path, []byte(value), ops.CreateOptions{Parents: true}))(t)
+	}
+	for conn, i := dial(t, server), 0; i < 30; i++ {
+		must.Get(conn.Set(ctx, "/", nil, ops.Any))(t)
+	}
+	create("/s/a", "starting")
+	create("/s/b", "starting")
+
+	opts := watch.WaitOptions{
+		Patterns: []string{"/s/*"},
+		All:      []watch.Condition{must.Get(watch.ParseCondition("value=ready"))(t)},
+		Stable:   2 * time.Second,
+	}
+
+	// The second znode returns while the wait is held up until it has to decide.
+	var once sync.Once
+	opts.OnUnmet = func(condition string) {
+		if condition == "" {
+			once.Do(func() {
+				create("/s/b", "ready")
+				time.Sleep(opts.Stable)
+			})
+		}
+	}
+
+	connect := func(context.Context, int64) (*ops.Conn, error) { return dial(t, server), nil }
+	w := must.Get(watch.Open(ctx, connect, watch.Options{
+		Patterns: opts.Patterns, Values: true,
+		OnEmpty: func(context.Context, *ops.Conn, bool) error {
+			create("/s/a", "ready")
+			return nil
+		},
+	}))(t)
+	defer w.Close()
+
+	w.Close() // the next session goes to the new ensemble
+	server = clustertest.Start(t, 1)
+	assert.NoError(t, watch.WaitOn(ctx, w, opts), "result of the wait")
 }
