@@ -3,22 +3,13 @@
 package costtest
 
 import (
-	"context"
 	"fmt"
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
 )
 
-// This file has the client and the scenarios for commands that inspect many recipes.
-
-// runsOnSignal returns a client that starts a command line when the fleet gets its signal, and reacts by exiting.
-func runsOnSignal(line string) client {
-	return func(ctx context.Context, m member) error {
-		m.awaitSignal(ctx)
-		return exits(line)(ctx, m)
-	}
-}
+// This file has the scenarios for commands that inspect many recipes.
 
 // thousandRecipes returns a scenario with 1,000 recipes below root. Each has the znodes in layout, which are
 // separated by spaces.
