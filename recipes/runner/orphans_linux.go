@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/sys/procfs"
 	"github.com/zooctl/zooctl/internal/sys/sentinel"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
@@ -153,7 +154,7 @@ func (t *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) 
 	}
 
 	inherited := EnvRun + "=" + os.Getenv(EnvRun)
-	for _, v := range watchdog.Environ(p.PID) {
+	for _, v := range procfs.Environ(p.PID) {
 		if strings.HasPrefix(v, EnvRun+"=") && v != inherited {
 			return strings.HasPrefix(v, t.jobMarker)
 		}

@@ -1,11 +1,9 @@
 package hold
 
 import (
-	"os"
-	"strconv"
-	"strings"
-
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/internal/sys/procfs"
 )
 
 // Ended returns a channel that is closed when process pid exits.
@@ -31,15 +29,6 @@ func Ended(pid int) (<-chan struct{}, error) {
 
 // isZombie reports whether /proc shows that a process has exited but has not been reaped.
 func isZombie(pid int) bool {
-	// If /proc belongs to another PID namespace, the same number names an unrelated process there.
-	self, _ := os.Readlink("/proc/self")
-	if self != strconv.Itoa(os.Getpid()) {
-		return false
-	}
-
-	data, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status") // the process may be gone or hidden
-	status := string(data)
-
-	// The state is that of the main thread, which other threads can outlive.
-	return strings.Contains(status, "\nState:\tZ") && strings.Contains(status, "\nThreads:\t1\n")
+	stat, _ := procfs.ReadStat(pid) // the process may be gone or hidden
+	return stat.IsZombie()
 }

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/internal/sys/ancestry"
+	"github.com/zooctl/zooctl/internal/sys/procfs"
 )
 
 // SessionLeader returns the PID of the leader of this process's terminal session.
@@ -29,5 +29,5 @@ func CanReadTerminal() bool {
 	defer tty.Close()
 	foreground, err := unix.IoctlGetInt(int(tty.Fd()), unix.TIOCGPGRP)
 	group, _ := unix.Getpgid(0) // cannot fail for the calling process
-	return err == nil && (group == foreground || !slices.Contains(append(ancestry.PIDs(), os.Getpid()), group))
+	return err == nil && (group == foreground || !slices.Contains(append(procfs.Ancestors(), os.Getpid()), group))
 }

@@ -3,23 +3,20 @@
 package input
 
 import (
-	"os"
 	"strconv"
-	"strings"
+
+	"github.com/zooctl/zooctl/internal/sys/procfs"
 )
 
 // TerminalID identifies the terminal on which this process was started. All processes of one terminal session get the
 // same ID, even if their streams are redirected. A process without a terminal gets an ID that no terminal has.
 func TerminalID() string {
-	leader := strconv.Itoa(SessionLeader())
+	leader := SessionLeader()
+	id := strconv.Itoa(leader)
 
-	// PIDs are reused, so add the leader's start time if /proc has it. The fields are counted from the end of the
-	// command name, which may contain spaces.
-	const startTime = 19
-	stat, _ := os.ReadFile("/proc/" + leader + "/stat")
-	fields := strings.Fields(string(stat)[strings.LastIndexByte(string(stat), ')')+1:])
-	if len(fields) <= startTime {
-		return leader
+	// PIDs are reused, so add the leader's start time if /proc has it.
+	if stat, ok := procfs.ReadStat(leader); ok {
+		id += "-" + strconv.FormatUint(stat.StartTime, 10)
 	}
-	return leader + "-" + fields[startTime]
+	return id
 }

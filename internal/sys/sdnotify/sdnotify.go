@@ -6,13 +6,14 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/sys/ancestry"
+	"github.com/zooctl/zooctl/internal/sys/procfs"
 )
 
 const socketVariable = "NOTIFY_SOCKET"
@@ -77,10 +78,9 @@ func IsMainProcess() bool {
 		return pid == strconv.Itoa(os.Getpid())
 	}
 
-	for _, pid := range ancestry.PIDs() {
+	for _, pid := range procfs.Ancestors() {
 		// The service manager's environment may be unreadable.
-		environ, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/environ")
-		if strings.Contains("\x00"+string(environ), "\x00"+socketVariable+"="+socket+"\x00") {
+		if slices.Contains(procfs.Environ(pid), socketVariable+"="+socket) {
 			return false
 		}
 	}

@@ -21,7 +21,6 @@ type Process struct {
 	Began              time.Duration // start time on the Now clock, rounded down to a ClockTick
 
 	ignoredSignals uint64 // bit mask of ignored signals
-	handlesStops   bool   // it blocks, ignores or catches SIGTTIN or SIGTTOU
 	isZombie       bool   // the process is a zombie and has no running threads
 	helper         helperKind
 	nested         bool // a descendant of a nested zooctl's watchdog

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/procfs"
 	"github.com/zooctl/zooctl/internal/sys/sentinel"
 )
 
@@ -62,12 +63,12 @@ func (t *processTree) members() (all []Process) {
 
 // walkFindsAll reports whether walking down from a job's parent finds all of the job's processes. Without subreapers,
 // orphans leave the tree. Without "children" files, the walk misses the processes that /proc hides.
-func walkFindsAll() bool { return adoptsOrphans() && hasProcfs() && hasChildrenFiles() }
+func walkFindsAll() bool { return adoptsOrphans() && procfs.IsAvailable() && hasChildrenFiles() }
 
 // fallbackRoots returns the processes that the walk may miss on this host: the main process and the members of the
 // command's process groups. The members are listed because kill(2) cannot tell a group of zombies from a running one.
 func (t *processTree) fallbackRoots() (pids []int) {
-	if walkFindsAll() || !hasProcfs() {
+	if walkFindsAll() || !procfs.IsAvailable() {
 		return nil
 	}
 	if t.mainStatus == nil {
@@ -127,7 +128,7 @@ func helperKindOf(p Process) helperKind {
 		return noHelper
 	case IsWatchdog(p):
 		return nestedWatchdog
-	case slices.Contains(Environ(p.PID), holderVariable):
+	case slices.Contains(procfs.Environ(p.PID), holderVariable):
 		return lockHolder
 	}
 	return noHelper
@@ -135,15 +136,17 @@ func helperKindOf(p Process) helperKind {
 
 // IsWatchdog reports whether p is a watchdog, or a fork of one that has not called exec.
 func IsWatchdog(p Process) bool {
-	line := readProc(p.PID, "cmdline")
+	line := procfs.Read(p.PID, "cmdline")
 	if len(line) == 0 { // cmdline is empty while a process exits
 		return p.Name == processName
 	}
-	words := splitFields(line, 0)
+	words := procfs.Split(line, 0)
 	return len(words) == 3 && words[0]+" "+words[1]+" " == titlePrefix
 }
 
-func isShellSentinel(pid int) bool { return sentinel.IsShell(splitFields(readProc(pid, "cmdline"), 0)) }
+func isShellSentinel(pid int) bool {
+	return sentinel.IsShell(procfs.Split(procfs.Read(pid, "cmdline"), 0))
+}
 
 // Children returns the children of a process, including zombies.
 func Children(pid int) []int { return childLister()(pid) }
@@ -160,8 +163,8 @@ func childLister() func(pid int) []int {
 }
 
 func readChildrenFiles(pid int) (children []int) {
-	for _, thread := range numericEntries("/proc/" + strconv.Itoa(pid) + "/task") {
-		children = append(children, parseInts(splitFields(readProc(pid, "task/"+strconv.Itoa(thread)+"/children"), ' '))...)
+	for _, thread := range numericEntries(procfs.Path(pid, "task")) {
+		children = append(children, parseInts(procfs.Split(procfs.Read(pid, "task/"+strconv.Itoa(thread)+"/children"), ' '))...)
 	}
 	return children
 }
@@ -169,8 +172,8 @@ func readChildrenFiles(pid int) (children []int) {
 func snapshotChildren() func(pid int) []int {
 	children := map[int][]int{}
 	for _, pid := range numericEntries("/proc") {
-		if p, ok := parseStat(readProc(pid, "stat")); ok {
-			children[p.Parent] = append(children[p.Parent], pid)
+		if stat, ok := procfs.ReadStat(pid); ok {
+			children[stat.Parent] = append(children[stat.Parent], pid)
 		}
 	}
 	return func(pid int) []int { return children[pid] }
@@ -179,8 +182,8 @@ func snapshotChildren() func(pid int) []int {
 // Inspect returns the state of a process. If /proc hides the process, as it may for other users, only the PID
 // and the process group are known.
 func Inspect(pid int) (p Process, exists bool) {
-	if p, ok := parseStat(readProc(pid, "stat")); ok {
-		return p, true
+	if stat, ok := procfs.ReadStat(pid); ok {
+		return newProcess(pid, stat), true
 	}
 	group, err := syscall.Getpgid(pid)
 	return Process{PID: pid, Group: group, Name: "hidden process"}, err == nil
@@ -189,59 +192,42 @@ func Inspect(pid int) (p Process, exists bool) {
 // StopsOnTTYAccess reports whether a process is certain to stop when its process group uses the terminal from
 // the background. A process that waits in vfork, in state D, cannot stop.
 func StopsOnTTYAccess(pid int) bool {
-	p, ok := parseStat(readProc(pid, "stat"))
-	return ok && !p.handlesStops && p.State != 'D'
+	stat, ok := procfs.ReadStat(pid)
+	return ok && !handlesStops(stat) && stat.State != 'D'
 }
 
-func parseStat(text []byte) (p Process, ok bool) {
-	open, end := -1, -1 // the name is in parentheses, and may itself contain parentheses
-	for i, b := range text {
-		if b == '(' && open < 0 {
-			open = i
-		} else if b == ')' {
-			end = i
-		}
-	}
-	if open < 1 || end < open {
-		return p, false
-	}
+// handlesStops reports whether a process blocks, ignores or catches SIGTTIN or SIGTTOU.
+func handlesStops(stat procfs.Stat) bool {
+	const stops = 1<<(syscall.SIGTTIN-1) | 1<<(syscall.SIGTTOU-1)
+	return (stat.Blocked|stat.Ignored|stat.Caught)&stops != 0
+}
 
-	const state, parent, group, flags, threads, startTime, stack, blocked, ignored, caught = 0, 1, 2, 6, 17, 19, 25, 29, 30, 31
-	fields := splitFields(text[end+1:], ' ')
-	if len(fields) <= caught {
-		return p, false
+func newProcess(pid int, stat procfs.Stat) Process {
+	return Process{
+		PID:            pid,
+		Parent:         stat.Parent,
+		Group:          stat.Group,
+		Name:           stat.Name,
+		State:          stat.State,
+		Began:          time.Duration(stat.StartTime) * ClockTick,
+		ignoredSignals: stat.Ignored,
+		isZombie:       stat.IsZombie(),
+		isFork:         stat.IsFork,
+		stack:          stat.Stack,
 	}
-	field := func(i int) uint64 {
-		// Some fields are -1 while a process is being reaped. They become 0.
-		n, _ := strconv.ParseUint(fields[i], 10, 64)
-		return n
-	}
-
-	p = Process{Name: string(text[open+1 : end]), State: fields[state][0], Parent: int(field(parent)), Group: int(field(group))}
-	p.Began, p.ignoredSignals = time.Duration(field(startTime))*ClockTick, field(ignored)
-	p.handlesStops = (field(blocked)|field(ignored)|field(caught))&(1<<(syscall.SIGTTIN-1)|1<<(syscall.SIGTTOU-1)) != 0
-	p.isZombie = (p.State == 'Z' || p.State == 'X') && field(threads) <= 1 // other threads can outlive the main one
-
-	const forkedWithoutExec = 0x40 // PF_FORKNOEXEC
-	p.isFork = field(flags)&forkedWithoutExec != 0
-	p.stack = field(stack)
-
-	var err error
-	p.PID, err = strconv.Atoi(string(text[:open-1]))
-	return p, err == nil
 }
 
 // isInOwnUnit reports whether a process is in this process's systemd unit, and so is signalled when the unit
 // stops. 'su -' and 'systemd-run --scope' move a job to another unit.
 func isInOwnUnit(pid int) bool {
-	return isWithinCgroups(readProc(pid, "cgroup"), readProc(os.Getpid(), "cgroup"))
+	return isWithinCgroups(procfs.Read(pid, "cgroup"), procfs.Read(os.Getpid(), "cgroup"))
 }
 
 // isWithinCgroups compares two /proc/PID/cgroup files. It reports whether, for every cgroup in outer, inner
 // lists the same cgroup or a descendant.
 func isWithinCgroups(inner, outer []byte) bool {
-	groups := splitFields(inner, '\n')
-	for _, top := range splitFields(outer, '\n') {
+	groups := procfs.Split(inner, '\n')
+	for _, top := range procfs.Split(outer, '\n') {
 		if top[len(top)-1] != '/' {
 			top += "/"
 		}
@@ -251,26 +237,6 @@ func isWithinCgroups(inner, outer []byte) bool {
 	}
 	return true
 }
-
-// Environ returns a process's initial environment, or nil if it cannot be read.
-func Environ(pid int) []string { return splitFields(readProc(pid, "environ"), 0) }
-
-// hasProcfs reports whether /proc is mounted and belongs to this program's PID namespace.
-var hasProcfs = sync.OnceValue(func() bool {
-	self, _ := os.Readlink("/proc/self")
-	return self == strconv.Itoa(os.Getpid())
-})
-
-// readProc returns the contents of /proc/PID/name, or nil.
-func readProc(pid int, name string) []byte {
-	if !hasProcfs() {
-		return nil
-	}
-	text, _ := os.ReadFile(procPath(pid, name)) // the process may have exited
-	return text
-}
-
-func procPath(pid int, name string) string { return "/proc/" + strconv.Itoa(pid) + "/" + name }
 
 // numericEntries returns the numeric entry names of a directory.
 func numericEntries(path string) []int {
@@ -290,19 +256,4 @@ func parseInts(words []string) (all []int) {
 		}
 	}
 	return all
-}
-
-// splitFields splits text at separator and drops empty fields. This package cannot import strings or bytes;
-// see the package comment.
-func splitFields(text []byte, separator byte) (words []string) {
-	start := 0
-	for i := range len(text) + 1 {
-		if i == len(text) || text[i] == separator {
-			if i > start {
-				words = append(words, string(text[start:i]))
-			}
-			start = i + 1
-		}
-	}
-	return words
 }

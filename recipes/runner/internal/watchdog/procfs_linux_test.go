@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -41,24 +40,4 @@ func TestSystemdUnitMembershipIsDeterminedByCgroup(t *testing.T) {
 	}
 
 	assert.True(t, isInOwnUnit(os.Getpid()), "isInOwnUnit of this process")
-}
-
-// FuzzProcessName checks that parseStat never mistakes part of a process name for another field of /proc/PID/stat.
-// A process can choose any name.
-func FuzzProcessName(f *testing.F) {
-	for _, name := range []string{"sleep", "", "a) Z 1 1 (", "x\n)"} {
-		f.Add(name)
-	}
-
-	f.Fuzz(func(t *testing.T, name string) {
-		parseStat([]byte(name))
-
-		p, ok := parseStat([]byte("7 (" + name + ") S 5 6" + strings.Repeat(" 1", 45) + "\n"))
-		assert.True(t, ok, "parseStat with the name %q: success", name)
-		assert.Equal(t, 7, p.PID, "parseStat with the name %q: PID", name)
-		assert.Equal(t, name, p.Name, "parseStat with the name %q: Name", name)
-		assert.Equal(t, 5, p.Parent, "parseStat with the name %q: Parent", name)
-		assert.Equal(t, 6, p.Group, "parseStat with the name %q: Group", name)
-		assert.False(t, p.isZombie, "parseStat with the name %q: isZombie", name)
-	})
 }

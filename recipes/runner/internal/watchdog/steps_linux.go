@@ -5,6 +5,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/sys/procfs"
 )
 
 // Steps finds the steps of a script that holds a lock through a background process. A step is a process in the
@@ -177,7 +179,7 @@ func (s *Steps) isOrphanedSubshell(p, parent Process) bool {
 // sessionMembers returns the live processes of the script's session by their PID.
 func (s *Steps) sessionMembers() map[int]Process {
 	members := map[int]Process{}
-	if !hasProcfs() || s.session < 0 {
+	if !procfs.IsAvailable() || s.session < 0 {
 		return members
 	}
 
@@ -200,11 +202,11 @@ const maxExecTime = 50 * time.Millisecond
 func environAfterExec(pid int) []string {
 	for end := Now() + maxExecTime; Now() < end; time.Sleep(time.Millisecond) {
 		p, exists := Inspect(pid)
-		if !exists || p.isZombie || len(readProc(pid, "cmdline")) > 0 {
+		if !exists || p.isZombie || len(procfs.Read(pid, "cmdline")) > 0 {
 			break
 		}
 	}
-	return Environ(pid)
+	return procfs.Environ(pid)
 }
 
 // pipeID identifies a named or unnamed pipe.
@@ -213,7 +215,7 @@ type pipeID struct{ device, inode uint64 }
 // pipeOf returns the pipe that a descriptor such as "fd/0" of a process refers to, or the zero value.
 func pipeOf(pid int, descriptor string) pipeID {
 	var info syscall.Stat_t
-	if syscall.Stat(procPath(pid, descriptor), &info) != nil || info.Mode&syscall.S_IFMT != syscall.S_IFIFO {
+	if syscall.Stat(procfs.Path(pid, descriptor), &info) != nil || info.Mode&syscall.S_IFMT != syscall.S_IFIFO {
 		return pipeID{}
 	}
 	return pipeID{uint64(info.Dev), info.Ino} //nolint:unconvert // Dev has 32 bits on MIPS
