@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/sys/rawpipe"
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
 // drainTimeout limits how long output is read after the job is over. A daemon may keep a pipe open
@@ -92,7 +92,7 @@ const minPipeSize = 512
 // prefilled returns a pipe that already holds a short input, which saves a goroutine and a dozen system
 // calls. It reads from a copy of the reader so that a failed start can be retried.
 func (p *pipes) prefilled(input bytes.Reader) (*os.File, error) {
-	ends, err := rawpipe.New()
+	ends, err := ownprocess.RawPipe()
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@
 // [ReserveThreads] starts threads in advance. Threads count against the process limit, and a Go program
 // crashes if it cannot start one.
 //
+// [RawPipe] creates a pipe that is not registered with Go's poller.
+//
 // This package must not import fmt, which would delay the early initialization of
 // recipes/runner/internal/watchdog.
 package ownprocess

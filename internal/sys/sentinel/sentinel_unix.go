@@ -6,7 +6,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/sys/rawpipe"
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
 // shellScript waits for an empty line on stdin, and answers every other line with a newline. It clears TMOUT so that
@@ -56,7 +56,7 @@ func Start(o Options) (s *Sentinel, err error) {
 // startShell starts a sentinel that runs /bin/sh. If it ran zooctl instead, 'kill $(pidof zooctl)' would
 // reach it and be mistaken for a signal to every process.
 func startShell(o Options) (*Sentinel, error) {
-	ends, err := rawpipe.New()
+	ends, err := ownprocess.RawPipe()
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func startShell(o Options) (*Sentinel, error) {
 
 	answers := [2]int{-1, -1} // -1 closes the sentinel's stdout
 	if o.Answers {
-		if answers, err = rawpipe.New(); err != nil {
+		if answers, err = ownprocess.RawPipe(); err != nil {
 			closeFDs(ends[1])
 			return nil, err
 		}

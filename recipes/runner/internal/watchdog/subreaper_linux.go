@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/zooctl/zooctl/internal/sys/rawpipe"
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
 // SupportsParallelJobs reports whether one watchdog can run jobs in parallel. The subreaper's raw system calls support
@@ -53,7 +53,7 @@ func startSubreaper(job Job) (*subreaper, error) {
 		return nil, err
 	}
 
-	ends, err := rawpipe.New()
+	ends, err := ownprocess.RawPipe()
 	if err != nil {
 		_ = syscall.Munmap(memory) // cannot fail for a valid mapping
 		return nil, err

@@ -1,11 +1,11 @@
 //go:build unix && !linux
 
-package rawpipe
+package ownprocess
 
 import "syscall"
 
-// New returns the read and write ends of a close-on-exec pipe.
-func New() (ends [2]int, err error) {
+// RawPipe returns the read and write ends of a blocking, close-on-exec pipe.
+func RawPipe() (ends [2]int, err error) {
 	syscall.ForkLock.RLock() // macOS cannot set close-on-exec atomically
 	defer syscall.ForkLock.RUnlock()
 	if err = syscall.Pipe(ends[:]); err == nil {
