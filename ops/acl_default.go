@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/inherit"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/ops/internal/inherit"
 )
 
 const closeOthers hints.Hint = "{path} is open to every client: --default-acl applies only to new znodes; `zooctl acl set -r {path} ENTRY` restricts existing ones"

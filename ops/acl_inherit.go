@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/ops/inherit"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/ops/internal/inherit"
 )
 
 func (a *aclResolver) inheritError(path, reason string) error {

@@ -4,10 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/inherit"
 	"github.com/zooctl/zooctl/internal/wire"
-	"github.com/zooctl/zooctl/internal/zk/parentacl"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/inherit"
 )
 
 // withMappedACL returns n with the ACL that the source or the connection's settings give it. If that depends on the
@@ -151,7 +150,7 @@ func (i *importer) prefetchInheritedACLs(ctx context.Context, batch []sourceNode
 			paths = append(paths, n.Path)
 		}
 	}
-	i.prefetchedACLs = parentacl.Prefetch(ctx, paths, i.conn.DefaultACL)
+	i.prefetchedACLs = inherit.Prefetch(ctx, paths, i.conn.DefaultACL)
 }
 
 // checkMissingParents fails if the import has to create the parents of its root, and they cannot inherit an ACL. A dry

@@ -11,11 +11,11 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/ops/folder"
+	"github.com/zooctl/zooctl/internal/ops/inherit"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/internal/inherit"
 )
 
 // Tree is a subtree that can be read several times: a [Subtree] of an ensemble, a [File] or a [Folder].

@@ -8,9 +8,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/inherit"
 	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/internal/wire"
-	"github.com/zooctl/zooctl/internal/zk/parentacl"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -226,7 +226,7 @@ type defaultACLs struct {
 
 // newDefaultACLs returns a cache that is prepared for new znodes at paths, which are in the order of their creation.
 func newDefaultACLs(ctx context.Context, conn *ops.Conn, paths []string) defaultACLs {
-	return defaultACLs{conn, parentacl.Prefetch(ctx, paths, conn.DefaultACL)}
+	return defaultACLs{conn, inherit.Prefetch(ctx, paths, conn.DefaultACL)}
 }
 
 // of returns the ACL that a new znode at path gets.

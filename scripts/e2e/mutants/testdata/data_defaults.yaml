@@ -8,7 +8,7 @@
   test: TestNewZnodesInheritTheACLOfARestrictedParent
 
 - promise: A new znode below a public parent is open.
-  file: ops/internal/inherit/inherit.go
+  file: internal/ops/inherit/inherit.go
   old: 'wire.PermCreate | wire.PermRead'
   new: 'wire.PermAll'
   package: ./cmd/internal/znode

@@ -1,4 +1,4 @@
-// Package inherit holds the rule that decides whether a new znode inherits the ACL of its parent.
+// Package inherit decides whether new znodes inherit the ACLs of their parents, and looks those ACLs up.
 package inherit
 
 import "github.com/zooctl/zooctl/internal/wire"

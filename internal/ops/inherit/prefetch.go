@@ -1,5 +1,4 @@
-// Package parentacl finds the ACLs that many new znodes inherit, without a round trip for each parent.
-package parentacl
+package inherit
 
 import (
 	"context"
