@@ -35,9 +35,15 @@ const serveLockTimeout = 2 * time.Second
 // maxConfigFileSize is the maximum size of a configuration file, in bytes.
 const maxConfigFileSize = 1 << 20
 
-// readConfigFile reads a file of at most maxConfigFileSize bytes.
+// readConfigFile reads a text file of at most maxConfigFileSize bytes.
 func readConfigFile(name string) (string, error) {
-	b, err := plaintext.ReadFile(name, maxConfigFileSize)
+	text, err := readStoreFile(name)
+	return string(plaintext.Normalize([]byte(text))), err
+}
+
+// readStoreFile is like readConfigFile for a file that may be binary, such as a key store.
+func readStoreFile(name string) (string, error) {
+	b, err := plaintext.DecodeFile(name, maxConfigFileSize)
 	if errors.Is(err, plaintext.ErrTooLarge) {
 		err = fmt.Errorf("%s has more than %d bytes", name, maxConfigFileSize)
 	}

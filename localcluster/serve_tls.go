@@ -42,7 +42,7 @@ func tlsConfig(z zoocfg.TLS) (*tls.Config, error) {
 }
 
 func readStore(s zoocfg.Store) (keystore.Store, error) {
-	data, err := readConfigFile(s.Location)
+	data, err := readStoreFile(s.Location)
 	if err != nil {
 		return keystore.Store{}, configFileError(err)
 	}

@@ -24,8 +24,8 @@ func reloadingTLSConfig(z zoocfg.TLS, first *tls.Config, logf func(string, ...an
 	forClient := func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		last := current.Load()
 		next := &loadedTLS{config: last.config}
-		next.stores[0], _ = readConfigFile(z.Key.Location) // tlsConfig reports the error
-		next.stores[1], _ = readConfigFile(z.Trust.Location)
+		next.stores[0], _ = readStoreFile(z.Key.Location) // tlsConfig reports the error
+		next.stores[1], _ = readStoreFile(z.Trust.Location)
 		if next.stores == last.stores {
 			return last.config, nil
 		}

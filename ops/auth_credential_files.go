@@ -35,7 +35,7 @@ func readCredentialFile(name string) ([]byte, error) {
 
 	var data []byte
 	if err == nil {
-		data, err = plaintext.ReadFile(name, maxCredentialFileBytes)
+		data, err = plaintext.DecodeFile(name, maxCredentialFileBytes)
 	}
 
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {

@@ -184,7 +184,9 @@ func (s *Store) IsTruncated() bool {
 
 // pemBlocks returns the certificates of a PEM file, and its key if it has one.
 func (s *Store) pemBlocks() (key *pem.Block, certs [][]byte) {
-	for rest := s.Data; ; {
+	// Concatenating files leaves byte-order marks in the middle, which would hide the next block.
+	rest := bytes.ReplaceAll(s.Data, []byte("\ufeff"), nil)
+	for {
 		var b *pem.Block
 		b, rest = pem.Decode(rest)
 		if b == nil {

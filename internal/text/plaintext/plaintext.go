@@ -1,8 +1,8 @@
-// Package plaintext reads user-supplied text in UTF-8 or UTF-16, with or without a byte-order mark, and with
-// Unix or Windows line endings. Use [NewReader] for streams and [ReadFile] for whole files.
+// Package plaintext reads user-supplied text in UTF-8, or in UTF-16 with a byte-order mark, and with Unix or
+// Windows line endings. Use [NewReader] for streams and [ReadFile] for whole files.
 //
 // If the encoding is ambiguous, a Reader returns an error with the line number and a command that converts
-// the text. It never substitutes replacement characters.
+// the text. Damaged UTF-16 is decoded as U+FFFD.
 package plaintext
 
 import (
@@ -13,7 +13,7 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
@@ -22,6 +22,8 @@ const (
 	convertLineEnds hints.Hint = "convert the text with `tr \"\\r\" \"\\n\" < FILE > NEW`"
 	convertEncoding hints.Hint = "convert it with `iconv -f {encoding} -t UTF-8 FILE > NEW`"
 )
+
+const bufferSize = 64 << 10
 
 // ErrText means that the encoding of text is ambiguous.
 var ErrText = errors.New("invalid text encoding")
@@ -49,18 +51,21 @@ type Reader struct {
 	// RefuseCR makes Read reject text with CR-only line endings, as Line always does.
 	RefuseCR bool
 
-	in         *bufio.Reader
-	checkedBOM bool
-	utf16      bool
-	lineNumber int    // number of the most recently read line
-	pending    []byte // part of the current line that Read has not returned yet
+	raw        *bufio.Reader // the input before decoding
+	in         *bufio.Reader // the input after decoding
+	lineNumber int           // number of the most recently read line
+	pending    []byte        // part of the current line that Read has not returned yet
 }
 
 // NewReader returns a Reader of r. It does not read from r yet.
-func NewReader(r io.Reader) *Reader { return &Reader{in: bufio.NewReaderSize(r, 64<<10)} }
+func NewReader(r io.Reader) *Reader {
+	raw := bufio.NewReaderSize(r, bufferSize)
+	decoded := transform.NewReader(raw, &lineFlusher{Transformer: newDecoder()})
+	return &Reader{raw: raw, in: bufio.NewReaderSize(decoded, bufferSize)}
+}
 
 // Waits reports whether reading the next line may block.
-func (r *Reader) Waits() bool { return r.in.Buffered() == 0 }
+func (r *Reader) Waits() bool { return r.in.Buffered() == 0 && r.raw.Buffered() == 0 }
 
 // Line returns the next line without its line ending, or [io.EOF] after the last line. The caller may retain
 // the slice.
@@ -85,13 +90,6 @@ func (r *Reader) checkCROnly(line []byte) error {
 
 // readLine returns the next line, and whether it ended with a newline.
 func (r *Reader) readLine() (line []byte, hasNewline bool, err error) {
-	if !r.checkedBOM {
-		r.checkedBOM = true
-		if err := r.skipBOM(); err != nil {
-			return nil, false, err
-		}
-	}
-
 	line = []byte{}
 	for !hasNewline {
 		part, err := r.in.ReadSlice('\n')
@@ -121,44 +119,11 @@ func (r *Reader) readLine() (line []byte, hasNewline bool, err error) {
 	return line, hasNewline, r.checkEncoding(line)
 }
 
-// skipBOM detects the encoding from the byte-order mark. It peeks past the first byte only if that could
-// start a mark. Otherwise a one-byte first line would block until more input arrives.
-func (r *Reader) skipBOM() error {
-	first, err := r.in.Peek(1)
-	if err != nil {
-		return err
-	}
-
-	size := map[byte]int{0xef: 3, 0xfe: 2, 0xff: 2}[first[0]]
-	start, err := r.in.Peek(size)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-
-	order := unicode.BigEndian
-	switch string(start) {
-	case "\xef\xbb\xbf":
-		_, err = r.in.Discard(size)
-		return err
-	case "\xff\xfe":
-		order = unicode.LittleEndian
-	case "\xfe\xff":
-	default:
-		return nil
-	}
-
-	r.utf16 = true
-	r.in = bufio.NewReaderSize(unicode.UTF16(order, unicode.ExpectBOM).NewDecoder().Reader(r.in), 64<<10)
-	return nil
-}
-
 // checkEncoding rejects a line that contains a NUL or is invalid in the expected encoding.
 func (r *Reader) checkEncoding(line []byte) error {
 	switch {
 	case bytes.IndexByte(line, 0) >= 0:
 		return r.lineError(ErrText, `contains a NUL byte, which text cannot contain; if the input is UTF-16 without a byte-order mark, `+convertEncoding.With("UTF-16LE"))
-	case r.utf16 && bytes.ContainsRune(line, utf8.RuneError):
-		return r.lineError(ErrText, "is not valid UTF-16: the text is damaged or cut off")
 	case r.UTF8 && !utf8.Valid(line):
 		return r.lineError(ErrText, `is not UTF-8: if it was saved as Windows-1252, `+convertEncoding.With("WINDOWS-1252"))
 	}

@@ -3,9 +3,11 @@ package plaintext_test
 import (
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 	"unicode/utf16"
 
 	"github.com/stretchr/testify/assert"
@@ -81,7 +83,6 @@ func TestReaderRejectsMalformedText(t *testing.T) {
 		want       string
 	}{
 		{"UTF-16 without a mark", utf16Of("a\nb\n", false), false, `line 1 contains a NUL byte, which text cannot contain; if the input is UTF-16 without a byte-order mark, convert it with 'iconv -f UTF-16LE -t UTF-8 FILE > NEW'`},
-		{"UTF-16 cut off", utf16Of("\ufeffa\nbc", false)[:9], false, "line 2 is not valid UTF-16: the text is damaged or cut off"},
 		{"Latin-1", "a\ncaf\xe9\n", true, `line 2 is not UTF-8: if it was saved as Windows-1252, convert it with 'iconv -f WINDOWS-1252 -t UTF-8 FILE > NEW'`},
 		{"old Mac", "a\rb\r", false, `line 1 ends with CR alone (classic Mac OS line endings): convert the text with 'tr "\r" "\n" < FILE > NEW'`},
 		{"binary", "a\nb\x00\n", false, `line 2 contains a NUL byte, which text cannot contain; if the input is UTF-16 without a byte-order mark, convert it with 'iconv -f UTF-16LE -t UTF-8 FILE > NEW'`},
@@ -101,18 +102,77 @@ func TestReaderRejectsMalformedText(t *testing.T) {
 	assert.EqualError(t, err, "line 2 has more than 5 bytes", "error for a line longer than MaxLine")
 }
 
-// Detecting the encoding must not block on more input, even if the first line is very short.
-func TestReaderReturnsFirstLineWithoutWaitingForMoreInput(t *testing.T) {
+func TestReaderReplacesDamagedUTF16(t *testing.T) {
+	got, err := readLines(plaintext.NewReader(strings.NewReader(utf16Of("\ufeffa\nbc", false)[:9])))
+	require.NoError(t, err, "readLines")
+	assert.Equal(t, []string{"a", "b\ufffd"}, got, "lines of UTF-16 that is cut off")
+}
+
+// Each line must arrive as soon as it ends, however short it is and wherever the writes divide the text.
+func TestReaderReturnsLineWithoutWaitingForMoreInput(t *testing.T) {
+	encodings := map[string]func(string) string{
+		"UTF-8":            func(s string) string { return s },
+		"UTF-8 with a BOM": func(s string) string { return "\ufeff" + s },
+		"UTF-16LE":         func(s string) string { return utf16Of("\ufeff"+s, false) },
+		"UTF-16BE":         func(s string) string { return utf16Of("\ufeff"+s, true) },
+	}
+
+	for name, encode := range encodings {
+		for _, first := range []string{"\n", "a\n", "a\r\n", "\u0a0a\n"} {
+			saved := encode(first + "😀\n")
+			want := []string{strings.TrimRight(first, "\r\n"), "😀"}
+
+			for pause := len(encode(first)); pause < len(saved); pause++ {
+				for _, writeSize := range []int{1, pause} {
+					synctest.Test(t, func(t *testing.T) {
+						before, after := readAroundPause(t, saved, pause, writeSize)
+						assert.Equal(t, want[:1], before, "%s: lines after %q", name, saved[:pause])
+						assert.Equal(t, want, after, "%s: lines after a pause at byte %d of %q", name, pause, saved)
+					})
+				}
+			}
+		}
+	}
+}
+
+// readAroundPause sends text through a pipe, and returns the lines that have arrived at the pause and at the end.
+func readAroundPause(t *testing.T, text string, pause, writeSize int) (before, after []string) {
+	t.Helper()
 	in, out := io.Pipe()
-	r := plaintext.NewReader(in)
-	go func() { _, _ = out.Write([]byte("a\n")) }()
+	lines := make(chan string, len(text))
+	go func() {
+		defer close(lines)
+		r := plaintext.NewReader(in)
+		for line, err := r.Line(); err == nil; line, err = r.Line() {
+			lines <- string(line)
+		}
+	}()
 
-	line, err := r.Line()
-	require.NoError(t, err, "Line")
-	assert.Equal(t, "a", string(line), "first line")
-	assert.True(t, r.Waits(), "Waits after the first line")
+	for part := range slices.Chunk([]byte(text[:pause]), writeSize) {
+		_, err := out.Write(part)
+		require.NoError(t, err, "Write before the pause")
+	}
+	synctest.Wait()
+	for len(lines) > 0 {
+		before = append(before, <-lines)
+	}
 
-	_ = out.Close()
-	_, err = r.Line()
-	assert.ErrorIs(t, err, io.EOF, "Line error after the input is closed")
+	_, err := io.WriteString(out, text[pause:])
+	require.NoError(t, err, "Write after the pause")
+	require.NoError(t, out.Close(), "Close")
+	after = slices.Clone(before)
+	for line := range lines {
+		after = append(after, line)
+	}
+	return before, after
+}
+
+func TestReaderWaitsOnlyAfterBufferedLines(t *testing.T) {
+	const lines = 4096 // more than the decoder handles at a time
+	r := plaintext.NewReader(strings.NewReader(strings.Repeat("abc\n", lines)))
+	for n := 1; n <= lines; n++ {
+		_, err := r.Line()
+		require.NoError(t, err, "Line")
+		require.Equal(t, n == lines, r.Waits(), "Waits after line %d of %d", n, lines)
+	}
 }

@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 
+	"golang.org/x/text/transform"
+
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
@@ -21,34 +23,48 @@ func ReadAll(r io.Reader, limit int) ([]byte, error) {
 	return data, err
 }
 
-// ReadFile reads a file or named pipe of at most limit bytes, and applies [Normalize].
+// ReadFile reads a text file or named pipe of at most limit bytes, and applies [Normalize].
 func ReadFile(name string, limit int) ([]byte, error) {
+	text, err := DecodeFile(name, limit)
+	if err != nil {
+		return nil, err
+	}
+	return normalizeLines(text), nil
+}
+
+// DecodeFile is like [ReadFile], but returns a file without a byte-order mark unchanged. Use it for files
+// that may be binary, such as key stores.
+func DecodeFile(name string, limit int) ([]byte, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
+
 	data, err := ReadAll(f, limit)
 	if err != nil {
 		return nil, err
 	}
-	return Normalize(data), nil
+	return decode(data), nil
 }
 
 // Normalize converts text to UTF-8 with Unix line endings. It removes a byte-order mark at the start of any
-// line, because concatenating files leaves marks in the middle. Binary data, such as a key store, is returned
-// unchanged.
-func Normalize(data []byte) []byte {
-	r := NewReader(bytes.NewReader(data))
-	text, err := io.ReadAll(r)
-	if err != nil || len(data) == 0 || bytes.ContainsFunc(text, isBinary) {
-		return data
-	}
-	return bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n"))
+// line, because concatenating files leaves marks in the middle.
+func Normalize(data []byte) []byte { return normalizeLines(decode(data)) }
+
+func decode(data []byte) []byte {
+	text, _, _ := transform.Bytes(newDecoder(), data) // the decoder never fails
+	return text
 }
 
-// isBinary reports whether r is a control character that does not occur in text.
-func isBinary(r rune) bool { return r < '\t' }
+func normalizeLines(text []byte) []byte {
+	if len(text) == 0 {
+		return text // ReplaceAll would return nil, which callers use for a missing file
+	}
+
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n"))
+}
 
 // Secret extracts a secret from a file's content. It strips the byte-order mark, final line ending and
 // trailing blank lines that editors add. Spaces on the secret's own line are preserved.

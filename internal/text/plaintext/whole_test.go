@@ -1,10 +1,13 @@
 package plaintext_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/text/plaintext"
 )
@@ -25,13 +28,24 @@ func TestReadingASecretStripsByteOrderMarkAndTrailingNewlines(t *testing.T) {
 	}
 }
 
-func TestNormalizeStripsBOMAndCarriageReturnsFromTextButNotFromBinaryData(t *testing.T) {
-	for file, want := range map[string]string{
-		"\ufeffcert\r\n\ufeffkey\r\n": "cert\nkey\n",
-		"\x30\x82\x02\r\n":            "\x30\x82\x02\r\n",
-		"\xfe\xed\xfe\xed\x00\r\n":    "\xfe\xed\xfe\xed\x00\r\n",
+func TestReadFileNormalizesLinesAndDecodeFileKeepsThem(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "file")
+	for _, test := range []struct{ file, normalized, decoded string }{
+		{"", "", ""},
+		{"\ufeffcert\r\n\ufeffkey\r\n", "cert\nkey\n", "cert\r\n\ufeffkey\r\n"},
+		{utf16Of("\ufeffключ\r\n\ufeff鍵\r\n", false), "ключ\n鍵\n", "ключ\r\n\ufeff鍵\r\n"},
+		{"caf\xe9\r\n", "caf\xe9\n", "caf\xe9\r\n"},
+		{"\xfe\xed\xfe\xed\x00\r\n", "\xfe\xed\xfe\xed\x00\n", "\xfe\xed\xfe\xed\x00\r\n"},
 	} {
-		assert.Equal(t, want, string(plaintext.Normalize([]byte(file))), "Normalize(%q)", file)
+		require.NoError(t, os.WriteFile(name, []byte(test.file), 0o600))
+
+		got, err := plaintext.ReadFile(name, 100)
+		require.NoError(t, err, "ReadFile of %q", test.file)
+		assert.Equal(t, []byte(test.normalized), got, "ReadFile of %q", test.file)
+
+		got, err = plaintext.DecodeFile(name, 100)
+		require.NoError(t, err, "DecodeFile of %q", test.file)
+		assert.Equal(t, []byte(test.decoded), got, "DecodeFile of %q", test.file)
 	}
 }
 

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/config"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -132,9 +134,9 @@ func (im *Import) storeSecret(kind, description, secret string) string {
 // readNamedFile reads a file that the context refers to. A failure only adds a note, since a context may be
 // created before its files are installed.
 func (im *Import) readNamedFile(description, file string) (content string, found bool) {
-	content, err := readConfigFile(file)
+	data, err := plaintext.DecodeFile(file, javaconf.MaxFile)
 	if err != nil {
-		im.notes = append(im.notes, "cannot read "+description+" "+im.absolutePath(file)+": "+err.Error())
+		im.notes = append(im.notes, "cannot read "+description+" "+im.absolutePath(file)+": "+failure.Unreadable(err).Error())
 	}
-	return content, err == nil
+	return string(data), err == nil
 }

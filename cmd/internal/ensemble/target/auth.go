@@ -182,7 +182,7 @@ func readSecretFile(flag, name string) ([]byte, error) {
 
 // readSmallFile reads a secret, key or certificate file of at most 1 MiB.
 func readSmallFile(name string) ([]byte, error) {
-	data, err := plaintext.ReadFile(name, 1<<20)
+	data, err := plaintext.DecodeFile(name, 1<<20)
 	if errors.Is(err, plaintext.ErrTooLarge) {
 		return nil, &failure.UsageError{Reason: err.Error()}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
 	"github.com/zooctl/zooctl/internal/auth/keystore"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/plaintext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -69,7 +70,7 @@ func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
 		Getenv: cr.Getenv,
 		Read: func(name string) (string, error) {
 			data, err := readSmallFile(name)
-			return string(data), err
+			return string(plaintext.Normalize(data)), err
 		},
 	}
 
