@@ -35,7 +35,7 @@ func encodedValues() map[string]string {
 		solr.String():                         fmt.Sprintf("(12 B, stored compressed in %d B)\n{\n  \"shards\": 1\n}", solr.Len()),
 		server:                                "(looks like protobuf, " + fields,
 		"\xff\x00\x00\x00\x02idPBUF" + server: "(HBase protobuf, " + fields,
-		"Gr\xf6\xdfe":                         "(not UTF-8, shown as Latin-1)\nGröße",
+		"Gr\xf6\xdfe in Metern":               `Gr\xf6\xdfe in Metern`,
 		"dubbo%3A%2F%2Fh%3A1%2F%1b":           "(URL-decoded)\ndubbo://h:1/\\x1b",
 		`{"isr":[1,"]",[]],"a":[[2]]}`:        "{\n  \"isr\": [1, \"]\", []],\n  \"a\": [\n    [2]\n  ]\n}",
 		deep:                                  deep,

@@ -93,15 +93,6 @@ func (v *Value) format(data []byte) (note string) {
 		}
 	}
 
-	if isLatin1(data) {
-		letters := make([]rune, len(data))
-		for i, b := range data {
-			letters[i] = rune(b)
-		}
-		v.setText([]byte(string(letters)))
-		return "not UTF-8, shown as Latin-1"
-	}
-
 	if !isText(data) {
 		if text, ok := formatProtobuf(data, 0); ok {
 			v.text = text
@@ -180,21 +171,6 @@ func isMostlyText(data []byte) bool {
 		}
 	}
 	return 4*bad < len(data)
-}
-
-// isLatin1 reports whether data is probably ISO 8859-1 text: it is not valid UTF-8, has only printable
-// characters, and is at least one third ASCII.
-func isLatin1(data []byte) bool {
-	ascii := 0
-	for _, b := range data {
-		if isBinaryRune(rune(b)) {
-			return false
-		}
-		if b < utf8.RuneSelf {
-			ascii++
-		}
-	}
-	return 3*ascii >= len(data) && !utf8.Valid(data)
 }
 
 // FormatSize formats n in its largest decimal unit.
