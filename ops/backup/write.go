@@ -18,7 +18,6 @@ type Format struct {
 // writer encodes the records of an export file in one [Format].
 type writer struct {
 	writeRecord func(record) error
-	writeNode   func(Node) error
 	finish      func() error
 }
 
@@ -45,18 +44,13 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 			}
 			return err
 		}
-		out.writeNode = func(n Node) error { return out.writeRecord(recordOf(n)) }
 		return &out, nil
 	}
 
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
 	out.writeRecord = func(r record) error { return enc.Encode(r) }
-	var line []byte
-	out.writeNode = func(n Node) error {
-		line = appendNode(line[:0], n)
-		_, err := w.Write(line)
-		return err
-	}
 	return &out, nil
 }
+
+func (w *writer) writeNode(n Node) error { return w.writeRecord(recordOf(n)) }
