@@ -3,8 +3,9 @@ package ops
 import (
 	"context"
 	"math"
-	"sync"
 	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/zooctl/zooctl/internal/await"
 )
@@ -20,41 +21,43 @@ type paceKey struct{}
 // WithPace returns a context that limits the rate of [Conn.Scan], [Conn.ReadAll], [Tail.Read] and all
 // functions built on them. All calls with this context share the limit.
 func WithPace(ctx context.Context, pace Pace) context.Context {
-	return context.WithValue(ctx, paceKey{}, &pacer{Pace: pace})
+	return context.WithValue(ctx, paceKey{}, newPacer(pace))
 }
 
-// pacer enforces the rate limit of a Pace.
+// pacer enforces the rate limit of a Pace. The zero value has no limit.
 type pacer struct {
-	Pace
-
-	mu         sync.Mutex
-	nextReadAt time.Time // when the next chunk of znodes may be read
+	limiter *rate.Limiter
 }
 
-func pacerOf(ctx context.Context) *pacer {
-	if p, ok := ctx.Value(paceKey{}).(*pacer); ok {
-		return p
+func newPacer(pace Pace) pacer {
+	if pace.Rate <= 0 {
+		return pacer{}
 	}
-	return &pacer{}
+
+	chunkSize := max(1, pace.Rate/10) // ten chunks per second spread the load evenly enough
+	return pacer{rate.NewLimiter(rate.Limit(pace.Rate), chunkSize)}
 }
 
-// chunkSize returns the number of znodes to read between two calls of wait.
-func (p *pacer) chunkSize() int {
-	if p.Rate <= 0 {
+func pacerOf(ctx context.Context) pacer {
+	p, _ := ctx.Value(paceKey{}).(pacer)
+	return p
+}
+
+// chunkSize returns the maximum number of znodes to read between two calls of wait.
+func (p pacer) chunkSize() int {
+	if p.limiter == nil {
 		return math.MaxInt32
 	}
-	return max(1, p.Rate/10) // ten chunks per second spread the load evenly enough
+	return p.limiter.Burst()
 }
 
-// wait blocks until n more znodes may be read. Idle time does not earn a burst.
-func (p *pacer) wait(ctx context.Context, n int) error {
-	if p.Rate <= 0 {
+// wait blocks until n more znodes may be read. n must not exceed chunkSize.
+func (p pacer) wait(ctx context.Context, n int) error {
+	if p.limiter == nil {
 		return nil
 	}
-	p.mu.Lock()
-	pause := max(0, time.Until(p.nextReadAt))
-	p.nextReadAt = time.Now().Add(pause + time.Duration(n)*time.Second/time.Duration(p.Rate))
-	p.mu.Unlock()
-	await.Sleep(ctx, pause)
+
+	// WaitN would fail before the context's deadline, with an error that callers do not recognize as a timeout.
+	await.Sleep(ctx, p.limiter.ReserveN(time.Now(), n).Delay())
 	return context.Cause(ctx)
 }
