@@ -18,6 +18,7 @@ require (
 	github.com/creack/pty v1.1.24
 	github.com/go-zookeeper/zk v1.0.4
 	github.com/gofrs/flock v0.13.2
+	github.com/hbollon/go-edlib v1.8.0
 	github.com/jcmturner/gofork v1.7.6 // its fork of encoding/asn1 can encode GeneralString, which Kerberos messages use
 	github.com/klauspost/compress v1.21.0
 	github.com/mattn/go-runewidth v0.0.34

@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/similar"
 )
 
 const (
@@ -147,37 +148,33 @@ func SubcommandNames(group *cobra.Command) string {
 // SimilarCommands returns the visible subcommands of parent that word could be a misspelling or a prefix of,
 // or that list word in SuggestFor.
 func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
-	if len(word) > maxWordLength {
-		return nil
-	}
-
-	for _, c := range visibleSubcommands(parent) {
-		for i, name := 1, c.Name(); i < len(name); i++ {
-			if word == name[:i-1]+name[i:i+1]+name[i-1:i]+name[i+1:] {
-				return []*cobra.Command{c}
-			}
-		}
-	}
-
 	// The limit is lower for short words, since any two-letter words are within edit distance 2.
-	parent.SuggestionsMinimumDistance = min(len(word)/2, 2)
+	maxEdits := min(len(word)/2, 2)
+
 	var near []*cobra.Command
-	for _, name := range slices.Compact(parent.SuggestionsFor(word)) {
-		c, _, _ := parent.Find([]string{name})
-		if !canDestroy(c) || isSlipFor(c, word) {
+	for _, c := range visibleSubcommands(parent) {
+		if similar.IsTransposition(word, c.Name()) {
+			return []*cobra.Command{c}
+		}
+		if c.IsAvailableCommand() && resembles(c, word, maxEdits) && (!canDestroy(c) || isSlipFor(c, word)) {
 			near = append(near, c)
 		}
 	}
 	return near
 }
 
+// resembles reports whether word is in the SuggestFor of cmd, is a prefix of its name, or is at most maxEdits away
+// from its name.
+func resembles(cmd *cobra.Command, word string, maxEdits int) bool {
+	word, name := strings.ToLower(word), cmd.Name()
+	return slices.Contains(cmd.SuggestFor, word) || strings.HasPrefix(name, word) || similar.Distance(word, name) <= maxEdits
+}
+
 // isSlipFor reports whether word is so close to the name of cmd that the user must have meant it. A word such as "get" or
 // "reset" resembles "set", but asks for something else.
 func isSlipFor(cmd *cobra.Command, word string) bool {
-	word, name := strings.ToLower(word), cmd.Name()
-	cmd.Parent().SuggestionsMinimumDistance = 1
-	return slices.Contains(cmd.SuggestFor, word) ||
-		(strings.HasPrefix(word, name[:1]) && slices.Contains(cmd.Parent().SuggestionsFor(word), name))
+	word = strings.ToLower(word)
+	return slices.Contains(cmd.SuggestFor, word) || (strings.HasPrefix(word, cmd.Name()[:1]) && resembles(cmd, word, 1))
 }
 
 // SuggestSibling suggests a command in the same group that users often mean when they type cmd with missing
