@@ -147,10 +147,7 @@ func (w *textWriter) formatAge(born time.Time) string {
 	if !w.terminal || born.IsZero() {
 		return w.formatTime(born)
 	}
-	if d := w.now.Sub(born); d >= time.Second {
-		return roughDuration(d)
-	}
-	return "0s"
+	return ShortAge(w.now.Sub(born))
 }
 
 func (w *textWriter) formatDuration(d time.Duration) string {
@@ -165,14 +162,21 @@ func (w *textWriter) formatDuration(d time.Duration) string {
 	return d.String()
 }
 
-// roughDuration formats d in its largest unit.
+// roughDuration is like [ShortAge], but uses words for less than a second.
 func roughDuration(d time.Duration) string {
+	if d < time.Second {
+		return "less than a second"
+	}
+	return ShortAge(d)
+}
+
+// ShortAge formats d in its largest unit, as in "5m". A negative age, which means that a server's clock is
+// ahead, is "0s".
+func ShortAge(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch {
-	case d < time.Second:
-		return "less than a second"
 	case d < time.Minute:
-		return strconv.Itoa(int(d/time.Second)) + "s"
+		return strconv.Itoa(int(max(d, 0)/time.Second)) + "s"
 	case d < time.Hour:
 		return strconv.Itoa(int(d/time.Minute)) + "m"
 	case d < 2*day:

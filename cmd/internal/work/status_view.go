@@ -249,7 +249,7 @@ func (r recipeFormatter) ageSuffix(f status.Metric[time.Time]) string {
 	}
 	return " (" + formatMetric(f, func(t time.Time) string {
 		if r.terminal {
-			return shortAge(r.now.Sub(t))
+			return render.ShortAge(r.now.Sub(t))
 		}
 		return "since " + t.Format(pipedTimeLayout)
 	}) + ")"
@@ -258,10 +258,10 @@ func (r recipeFormatter) ageSuffix(f status.Metric[time.Time]) string {
 func (r recipeFormatter) timestamp(f status.Metric[time.Time]) string {
 	return formatMetric(f, func(t time.Time) string {
 		if r.terminal && t.Sub(r.now) > time.Hour {
-			return shortAge(t.Sub(r.now)) + " in the future"
+			return render.ShortAge(t.Sub(r.now)) + " in the future"
 		}
 		if r.terminal {
-			return shortAge(r.now.Sub(t)) + " ago"
+			return render.ShortAge(r.now.Sub(t)) + " ago"
 		}
 		return t.Format(pipedTimeLayout)
 	})
@@ -275,18 +275,4 @@ func (r recipeFormatter) lastSuccess(j status.Recipe) string {
 		return r.timestamp(j.Success)
 	}
 	return r.timestamp(j.Success) + " by " + r.runClient(j.By, j.Process)
-}
-
-// shortAge formats d in its largest unit. d may be negative if the server's clock is ahead.
-func shortAge(d time.Duration) string {
-	const day = 24 * time.Hour
-	switch {
-	case d < time.Minute:
-		return fmt.Sprintf("%ds", max(d, 0)/time.Second)
-	case d < time.Hour:
-		return fmt.Sprintf("%dm", d/time.Minute)
-	case d < 2*day:
-		return fmt.Sprintf("%dh", d/time.Hour)
-	}
-	return fmt.Sprintf("%dd", d/day)
 }

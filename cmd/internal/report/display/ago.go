@@ -1,21 +1,10 @@
 package display
 
 import (
-	"fmt"
 	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/render"
 )
 
 // Ago formats the time since t in its largest unit, as in "5m ago".
-func Ago(t time.Time) string {
-	const day = 24 * time.Hour
-	switch d := max(time.Since(t), 0); {
-	case d < time.Minute:
-		return fmt.Sprintf("%ds ago", d/time.Second)
-	case d < time.Hour:
-		return fmt.Sprintf("%dm ago", d/time.Minute)
-	case d < 2*day:
-		return fmt.Sprintf("%dh ago", d/time.Hour)
-	default:
-		return fmt.Sprintf("%dd ago", d/day)
-	}
-}
+func Ago(t time.Time) string { return render.ShortAge(time.Since(t)) + " ago" }
