@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
@@ -84,7 +83,7 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 				return op(c.Op)
 			},
 		}
-		pathColumn = column{Name: "path", Cell: func(c change) any { return termview.Path(orDash(string(c.Path))) }}
+		pathColumn = column{Name: "path", Cell: func(c change) any { return render.Path(orDash(string(c.Path))) }}
 	)
 
 	// The most important columns come first, because a table that does not fit drops the last ones.

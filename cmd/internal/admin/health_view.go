@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/internal/zk/symptom"
@@ -144,7 +143,7 @@ func verdictText(a *cli.App, p *health.Picture, v health.Verdict) palette.Text {
 	return palette.Join(verdict, details)
 }
 
-// styledText is a text that implements [termview.Prose].
+// styledText is a text that implements [render.Prose].
 type styledText struct {
 	render.Text
 	styled palette.Text
@@ -154,7 +153,7 @@ func newStyledText(text palette.Text) styledText {
 	return styledText{render.Text{Text: text.Plain}, text}
 }
 
-var _ termview.Prose = styledText{}
+var _ render.Prose = styledText{}
 
 func (t styledText) Styled() palette.Text { return t.styled }
 

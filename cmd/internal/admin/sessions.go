@@ -14,7 +14,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 )
 
 // sessionJSON is the JSON and YAML form of a session and its connection.
@@ -212,7 +211,7 @@ func sessionPathsView(s sessionJSON) render.View {
 			Rows: render.Rows(rows),
 			Columns: []render.Column[row]{
 				{Name: "held", Cell: func(r row) any { return r.kind }},
-				{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }},
+				{Name: "path", Cell: func(r row) any { return render.Path(r.path) }},
 			},
 		},
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/ops"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -84,7 +83,7 @@ func membersView(all []members.Entry, long bool) render.View {
 		}
 	}
 
-	columns := []render.Column[member]{{Name: "id", Cell: func(m member) any { return termview.Path(m.ID) }}}
+	columns := []render.Column[member]{{Name: "id", Cell: func(m member) any { return render.Path(m.ID) }}}
 	if long {
 		columns = append(columns,
 			render.Column[member]{Name: "since", Cell: func(m member) any { return *m.Since }},

@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops/watch"
 	members "github.com/zooctl/zooctl/recipes/group"
 )
@@ -53,7 +52,7 @@ not be reported.`,
 			err := a.Print(render.Stream[memberChange]{
 				Events: changes,
 				Columns: []render.Column[memberChange]{
-					{Name: "member", Cell: func(m memberChange) any { return termview.Path(m.sign() + m.ID) }},
+					{Name: "member", Cell: func(m memberChange) any { return render.Path(m.sign() + m.ID) }},
 					{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
 					{Name: "data", Cell: func(m memberChange) any { return m.dataCell() }, Wide: true},
 				},

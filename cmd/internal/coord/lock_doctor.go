@@ -13,7 +13,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -107,7 +106,7 @@ func findingsView(rows []finding) render.View {
 					return "note"
 				},
 			},
-			{Name: "path", Cell: func(f finding) any { return termview.Path(f.Path) }},
+			{Name: "path", Cell: func(f finding) any { return render.Path(f.Path) }},
 			{Name: "what", Cell: func(f finding) any { return f.What }},
 			{Name: "cure", Cell: func(f finding) any { return f.Cure }},
 		},

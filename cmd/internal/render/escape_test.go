@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
@@ -15,10 +14,10 @@ import (
 // testSearch is a search in which each row is both the path and the text of a match.
 type testSearch struct{ Table[string] }
 
-func (s testSearch) Matches() iter.Seq2[termview.Match, error] {
-	return func(yield func(termview.Match, error) bool) {
+func (s testSearch) Matches() iter.Seq2[Match, error] {
+	return func(yield func(Match, error) bool) {
 		for row, err := range s.Rows {
-			if !yield(termview.Match{Path: row, Line: 1, Text: palette.Match.Text(row)}, err) {
+			if !yield(Match{Path: row, Line: 1, Text: palette.Match.Text(row)}, err) {
 				return
 			}
 		}
@@ -34,10 +33,10 @@ func TestEveryViewEscapesControlCharactersOnATerminal(t *testing.T) {
 	for name, view := range map[string]View{
 		"string cell": table(text),
 		"styled cell": table(palette.Bold.Text(text)),
-		"path cell":   table(termview.Path(text)),
-		"styled path": table(termview.StyledPath{Path: text, Style: palette.Bold}),
+		"path cell":   table(Path(text)),
+		"styled path": table(StyledPath{Path: text, Style: palette.Bold}),
 		"matches":     testSearch{table(text)},
-		"log": testLog{width: func() int { return 80 }, Stream: Stream[termview.LogEntry]{Events: Rows([]termview.LogEntry{{
+		"log": testLog{width: func() int { return 80 }, Stream: Stream[LogEntry]{Events: Rows([]LogEntry{{
 			Kind: palette.Good.Text(text), Path: text, Details: text, Note: text,
 			Value: []byte(text), Diff: []string{text, "+" + text}, Removed: []string{text}, Added: []string{text},
 		}})}},
@@ -69,10 +68,10 @@ func TestEveryViewEscapesControlCharactersOnATerminal(t *testing.T) {
 func TestDecodedNamesAreEscaped(t *testing.T) {
 	const name = "dubbo%3A%2F%2Fh%1b%5B2J%0a%ff"
 	for kind, view := range map[string]View{
-		"path cell": Record{Fields: []Field{{"path", termview.Path(name)}}},
+		"path cell": Record{Fields: []Field{{"path", Path(name)}}},
 		"matches":   testSearch{Table[string]{Rows: Rows([]string{name})}},
-		"log":       logOf(80, termview.LogEntry{Path: name}),
-		"children":  logOf(80, termview.LogEntry{Added: []string{name}}),
+		"log":       logOf(80, LogEntry{Path: name}),
+		"children":  logOf(80, LogEntry{Added: []string{name}}),
 	} {
 		require.Contains(t, printed(t, terminalAtNoon(), view), `dubbo://h\x1b[2J\n\xff`, kind)
 	}

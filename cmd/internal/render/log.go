@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
@@ -24,7 +23,7 @@ const (
 )
 
 // writeLog writes and flushes each entry as it arrives.
-func (w *textWriter) writeLog(log termview.Log) error {
+func (w *textWriter) writeLog(log Log) error {
 	out := logWriter{textWriter: w, date: w.now.Local().Format(time.DateOnly)}
 	for e, err := range log.Entries() {
 		if err != nil {
@@ -64,7 +63,7 @@ func (w *logWriter) writeDateIfChanged(t time.Time) {
 }
 
 // writeHeadline writes the first line of an entry.
-func (w *logWriter) writeHeadline(e termview.LogEntry) {
+func (w *logWriter) writeHeadline(e LogEntry) {
 	clock := palette.Faint.Text(e.Time.Local().Format("15:04:05.000"))
 	label := palette.Join(clock, blanks(1), e.Kind.Map(w.sanitize), blanks(logKindWidth-Width(e.Kind.Plain)+1))
 	note := w.sanitize(e.Note)
@@ -136,7 +135,7 @@ func (w *logWriter) gapBefore(details string, used int, wraps bool) (gap int, fi
 }
 
 // writeData writes the indented lines of an entry.
-func (w *logWriter) writeData(e termview.LogEntry) {
+func (w *logWriter) writeData(e LogEntry) {
 	value := valuetext.Decode(e.Value).Lines(w.width-logIndent, w.wide)
 	writeBlock(w, value, !w.wide, w.valueLines)
 	writeBlock(w, slices.Values(e.Diff), e.DiffIsValue && !w.wide, w.diffLines)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
@@ -18,17 +17,17 @@ var noon = time.Date(2030, 1, 2, 12, 0, 0, 0, time.Local)
 
 // testLog is a log in a window whose width is returned by width.
 type testLog struct {
-	Stream[termview.LogEntry]
+	Stream[LogEntry]
 
 	width func() int
 }
 
-func (l testLog) Entries() iter.Seq2[termview.LogEntry, error] { return l.Events }
+func (l testLog) Entries() iter.Seq2[LogEntry, error] { return l.Events }
 
 func (l testLog) Width() int { return l.width() }
 
 // logOf returns a log in a window of the given width. By default, an entry is a change at noon.
-func logOf(width int, entries ...termview.LogEntry) testLog {
+func logOf(width int, entries ...LogEntry) testLog {
 	for i := range entries {
 		e := &entries[i]
 		if e.Kind.Plain == "" {
@@ -38,7 +37,7 @@ func logOf(width int, entries ...termview.LogEntry) testLog {
 			e.Time = noon
 		}
 	}
-	return testLog{Stream: Stream[termview.LogEntry]{Events: Rows(entries)}, width: func() int { return width }}
+	return testLog{Stream: Stream[LogEntry]{Events: Rows(entries)}, width: func() int { return width }}
 }
 
 func terminalAtNoon() Printer {
@@ -49,36 +48,36 @@ func TestLogLayout(t *testing.T) {
 	const head = "12:00:00.000 changed  "
 	for _, c := range []struct {
 		name    string
-		entries []termview.LogEntry
+		entries []LogEntry
 		want    string
 	}{
 		{
 			"details are aligned",
-			[]termview.LogEntry{{Path: "/long", Details: "v1"}, {Path: "/a", Details: "v2", Note: "note"}},
+			[]LogEntry{{Path: "/long", Details: "v1"}, {Path: "/a", Details: "v2", Note: "note"}},
 			head + "/long  v1\n" + head + "/a     v2, note\n",
 		},
-		{"details do not fit", []termview.LogEntry{{Path: "/0123456789", Details: "version 1", Note: "note"}}, head + "/0123456789  note\n"},
+		{"details do not fit", []LogEntry{{Path: "/0123456789", Details: "version 1", Note: "note"}}, head + "/0123456789  note\n"},
 		{
 			"note does not fit",
-			[]termview.LogEntry{{Path: "/0123456789", Note: "coalesced"}},
+			[]LogEntry{{Path: "/0123456789", Note: "coalesced"}},
 			head + "/0123456789\n                      coalesced\n",
 		},
-		{"no path", []termview.LogEntry{{Note: "a gap"}}, head + "a gap\n"},
-		{"next day", []termview.LogEntry{{Time: noon.AddDate(0, 0, 1), Path: "/a"}}, "── 2030-01-03 ──\n" + head + "/a\n"},
-		{"line without a newline", []termview.LogEntry{{Path: "/a", Value: []byte("on")}}, head + "/a\n    on\n"},
-		{"line with a newline", []termview.LogEntry{{Path: "/a", Value: []byte("on\n")}}, head + "/a\n    on\\n\n"},
-		{"only a newline", []termview.LogEntry{{Path: "/a", Value: []byte("\n")}}, head + "/a\n    \\n\n"},
-		{"two lines", []termview.LogEntry{{Path: "/a", Value: []byte("a\nb\n")}}, head + "/a\n    a\n    b\n"},
-		{"JSON with a newline", []termview.LogEntry{{Path: "/a", Value: []byte("[1]\n")}}, head + "/a\n    [1]\n"},
+		{"no path", []LogEntry{{Note: "a gap"}}, head + "a gap\n"},
+		{"next day", []LogEntry{{Time: noon.AddDate(0, 0, 1), Path: "/a"}}, "── 2030-01-03 ──\n" + head + "/a\n"},
+		{"line without a newline", []LogEntry{{Path: "/a", Value: []byte("on")}}, head + "/a\n    on\n"},
+		{"line with a newline", []LogEntry{{Path: "/a", Value: []byte("on\n")}}, head + "/a\n    on\\n\n"},
+		{"only a newline", []LogEntry{{Path: "/a", Value: []byte("\n")}}, head + "/a\n    \\n\n"},
+		{"two lines", []LogEntry{{Path: "/a", Value: []byte("a\nb\n")}}, head + "/a\n    a\n    b\n"},
+		{"JSON with a newline", []LogEntry{{Path: "/a", Value: []byte("[1]\n")}}, head + "/a\n    [1]\n"},
 		{
 			"protobuf with one field",
-			[]termview.LogEntry{{Path: "/a", Value: []byte("\x08\x01")}},
+			[]LogEntry{{Path: "/a", Value: []byte("\x08\x01")}},
 			head + "/a\n    (looks like protobuf, by field\n    number)\n    1: 1\n",
 		},
-		{"short JSON", []termview.LogEntry{{Path: "/a", Value: []byte("{\n\"a\":1,\n\"b\":\"x  y\"}")}}, head + "/a\n" + `    {"a": 1, "b": "x  y"}` + "\n"},
+		{"short JSON", []LogEntry{{Path: "/a", Value: []byte("{\n\"a\":1,\n\"b\":\"x  y\"}")}}, head + "/a\n" + `    {"a": 1, "b": "x  y"}` + "\n"},
 		{
 			"wrapped diff",
-			[]termview.LogEntry{{Path: "/a", Diff: []string{"-1", "+" + strings.Repeat("word ", 8) + "end"}}},
+			[]LogEntry{{Path: "/a", Diff: []string{"-1", "+" + strings.Repeat("word ", 8) + "end"}}},
 			head + "/a\n    - 1\n    + word word word word word word word\n      word end\n",
 		},
 	} {
@@ -92,13 +91,13 @@ func TestLogTruncatesValuesButNotChanges(t *testing.T) {
 
 	for _, c := range []struct {
 		name, format string
-		entry        termview.LogEntry
+		entry        LogEntry
 		want         int
 	}{
-		{"value", "text", termview.LogEntry{Value: value}, maxLogValueLines - 1},
-		{"new value as a diff", "text", termview.LogEntry{Diff: diff, DiffIsValue: true}, maxLogValueLines - 1},
-		{"change", "text", termview.LogEntry{Diff: diff}, 50},
-		{"wide value", "wide", termview.LogEntry{Value: value}, 50},
+		{"value", "text", LogEntry{Value: value}, maxLogValueLines - 1},
+		{"new value as a diff", "text", LogEntry{Diff: diff, DiffIsValue: true}, maxLogValueLines - 1},
+		{"change", "text", LogEntry{Diff: diff}, 50},
+		{"wide value", "wide", LogEntry{Value: value}, 50},
 	} {
 		p := terminalAtNoon()
 		p.Format = c.format
@@ -112,7 +111,7 @@ func TestLogTruncatesValuesButNotChanges(t *testing.T) {
 // A compressed value of a few kilobytes can have millions of lines.
 func TestLogDoesNotLayOutOmittedLines(t *testing.T) {
 	const lines = 100_000
-	for name, entry := range map[string]termview.LogEntry{
+	for name, entry := range map[string]LogEntry{
 		"value": {Value: []byte(strings.Repeat("line\n", lines))},
 		"diff":  {Diff: slices.Repeat([]string{"+line"}, lines), DiffIsValue: true},
 	} {
@@ -124,7 +123,7 @@ func TestLogDoesNotLayOutOmittedLines(t *testing.T) {
 }
 
 func TestLogFollowsTheWidthOfTheWindow(t *testing.T) {
-	entry := termview.LogEntry{Path: "/a", Details: "version 1"}
+	entry := LogEntry{Path: "/a", Details: "version 1"}
 	log := logOf(0, entry, entry)
 	width := 130
 	log.width = func() int {

@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // writeMatches writes each path once, as a heading above its numbered lines.
-func (w *textWriter) writeMatches(search termview.Search) error {
+func (w *textWriter) writeMatches(search Search) error {
 	heading := ""
 	for match, err := range search.Matches() {
 		if err != nil {

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -63,7 +62,7 @@ type textWriter struct {
 	now                    time.Time
 	width                  int // 0 is no limit
 
-	decodesNames   bool // see [termview.Path]
+	decodesNames   bool // see [Path]
 	hasDecodedName bool
 	wroteFooter    bool
 }
@@ -112,21 +111,21 @@ func (p Printer) newTextWriter(w *bufio.Writer, wide bool) *textWriter {
 	return &textWriter{width: p.Width, Writer: w, terminal: p.Terminal, piped: !p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
 }
 
-// writeView writes v as text. On a terminal, a view can have a layout from package termview.
+// writeView writes v as text. On a terminal, a view can have its own layout, such as [Log].
 func (w *textWriter) writeView(v View) error {
 	if !w.terminal {
 		return v.text(w)
 	}
 
 	switch v := v.(type) {
-	case termview.Log:
+	case Log:
 		return w.writeLog(v)
-	case termview.Search:
+	case Search:
 		return w.writeMatches(v)
-	case termview.Prose:
+	case Prose:
 		w.writeLines([]palette.Text{v.Styled()})
 		return nil
-	case termview.NameDecoder:
+	case NameDecoder:
 		w.hasDecodedName = w.hasDecodedName || v.HasDecodedName()
 	}
 	return v.text(w)

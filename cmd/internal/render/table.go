@@ -5,7 +5,6 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -163,7 +162,7 @@ func (w *textWriter) writeTabbed(row []any) error {
 		switch v := v.(type) { // the first three cases are fast paths for very large results
 		case string:
 			line = append(line, w.sanitize(v)...)
-		case termview.Path:
+		case Path:
 			line = append(line, w.formatPath(string(v))...)
 		case Hex:
 			line = v.appendTo(line)

@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -51,7 +50,7 @@ This command requires ZooKeeper 3.6 or later. To list another session's ephemera
 				return a.Print(render.Table[ephemeralRow]{
 					Rows: render.Rows(all),
 					Columns: []render.Column[ephemeralRow]{
-						{Name: "path", Cell: func(e ephemeralRow) any { return termview.Path(e.Path) }},
+						{Name: "path", Cell: func(e ephemeralRow) any { return render.Path(e.Path) }},
 					},
 				})
 			})

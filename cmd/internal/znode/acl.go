@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/ops/acl"
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/ops"
@@ -124,7 +123,7 @@ func printNewACLs(a *cli.App, changed []acl.Changed) error {
 	return a.Print(render.Table[znodeACL]{
 		Rows: render.Rows(all),
 		Columns: []render.Column[znodeACL]{
-			{Name: "path", Cell: func(c znodeACL) any { return termview.Path(c.Path) }},
+			{Name: "path", Cell: func(c znodeACL) any { return render.Path(c.Path) }},
 			{
 				Name: "acl",
 				Cell: func(c znodeACL) any {

@@ -10,7 +10,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/ops/acl"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -67,7 +66,7 @@ func aclView(all []znodeACL, withPath bool) render.View {
 	var value any = all[0]
 	if withPath {
 		value = all
-		columns = slices.Insert(columns, 0, render.Column[row]{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }})
+		columns = slices.Insert(columns, 0, render.Column[row]{Name: "path", Cell: func(r row) any { return render.Path(r.path) }})
 	}
 
 	return render.Listed[row]{Value: value, Table: render.Table[row]{Rows: render.Rows(rows), Columns: columns}}

@@ -13,7 +13,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/ops/acl"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
@@ -98,7 +97,7 @@ func permissionsTable(all []acl.Permit) render.View {
 		Columns: []render.Column[acl.Permit]{
 			{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
 			{Name: "allowed", Cell: func(p acl.Permit) any { return yesOrNo(p.Allowed) }},
-			{Name: "znode", Cell: func(p acl.Permit) any { return termview.Path(p.Znode) }},
+			{Name: "znode", Cell: func(p acl.Permit) any { return render.Path(p.Znode) }},
 			{Name: "entry", Cell: func(p acl.Permit) any { return cmp.Or(p.Entry, "-") }},
 		},
 	}

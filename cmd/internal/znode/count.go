@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -69,7 +68,7 @@ that it can count the small subtrees together.`,
 					Rows: rowsOrFailures(render.Rows(all), &failures),
 					Columns: []render.Column[znodeCount]{
 						{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},
-						{Name: "path", Cell: func(p znodeCount) any { return termview.Path(p.Path) }},
+						{Name: "path", Cell: func(p znodeCount) any { return render.Path(p.Path) }},
 					},
 				}), failures.OrNil())
 			})

@@ -9,7 +9,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -25,7 +24,7 @@ func differencesView(events func(func(difference, error) bool)) render.View {
 		Events: events,
 		Columns: []render.Column[difference]{
 			{Name: "action", Cell: func(d difference) any { return d.Action }},
-			{Name: "path", Cell: func(d difference) any { return termview.Path(d.Path) }},
+			{Name: "path", Cell: func(d difference) any { return render.Path(d.Path) }},
 			{Name: "note", Cell: func(d difference) any { return d.Note }},
 		},
 		Below: func(d difference) []string { return d.Diff },

@@ -10,7 +10,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -52,7 +51,7 @@ func printDryRun(ctx context.Context, a *cli.App, run func(report func(backup.St
 		Events: steps,
 		Columns: []render.Column[plannedStep]{
 			{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
-			{Name: "path", Cell: func(s plannedStep) any { return termview.Path(s.Path) }},
+			{Name: "path", Cell: func(s plannedStep) any { return render.Path(s.Path) }},
 		},
 	})
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/pathstats"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -96,7 +95,7 @@ func (f *duFlags) printBySubtree(ctx context.Context, a *cli.App, conn *ops.Conn
 		Columns: []render.Column[find.Usage]{
 			{Name: "size", Cell: func(u find.Usage) any { return f.sizeCell(a, u.Size) }},
 			{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
-			{Name: "path", Cell: func(u find.Usage) any { return termview.Path(u.Path) }},
+			{Name: "path", Cell: func(u find.Usage) any { return render.Path(u.Path) }},
 		},
 	})
 	return cmp.Or(err, failures.OrNil())

@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -70,7 +69,7 @@ func existsView(a *cli.App, all []existsResult) render.View {
 	return render.Table[existsResult]{
 		Rows: render.Rows(all),
 		Columns: []render.Column[existsResult]{
-			{Name: "path", Cell: func(p existsResult) any { return termview.Path(p.Path) }},
+			{Name: "path", Cell: func(p existsResult) any { return render.Path(p.Path) }},
 			{Name: "exists", Cell: func(p existsResult) any { return yesOrNo(p.Exists) }},
 		},
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/znode/internal/grep"
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/ops"
@@ -153,7 +152,7 @@ func (g *grepFlags) print(a *cli.App, s *grep.Search, visits iter.Seq2[ops.Visit
 
 func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View {
 	columns := []render.Column[grep.Count]{
-		{Name: "path", Cell: func(c grep.Count) any { return termview.Path(c.Path) }},
+		{Name: "path", Cell: func(c grep.Count) any { return render.Path(c.Path) }},
 		{Name: "lines", Cell: func(c grep.Count) any { return c.Lines }},
 	}
 	if g.withoutMatch {
@@ -166,7 +165,7 @@ func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View 
 
 func (g *grepFlags) matchView(matcher *grep.Matcher, found iter.Seq2[grep.Match, error], terminal bool) render.View {
 	columns := []render.Column[grep.Match]{
-		{Name: "path", Cell: func(m grep.Match) any { return termview.Path(m.Path) }},
+		{Name: "path", Cell: func(m grep.Match) any { return render.Path(m.Path) }},
 		{Name: "line", Cell: func(m grep.Match) any { return m.Line }},
 		{
 			Name: "text",
@@ -188,19 +187,19 @@ func (g *grepFlags) matchView(matcher *grep.Matcher, found iter.Seq2[grep.Match,
 	return searchResults{Table: render.Table[grep.Match]{Rows: found, Columns: columns}, matcher: matcher}
 }
 
-// searchResults is a table of matching lines that implements [termview.Search].
+// searchResults is a table of matching lines that implements [render.Search].
 type searchResults struct {
 	render.Table[grep.Match]
 
 	matcher *grep.Matcher
 }
 
-var _ termview.Search = searchResults{}
+var _ render.Search = searchResults{}
 
-func (r searchResults) Matches() iter.Seq2[termview.Match, error] {
-	return func(yield func(termview.Match, error) bool) {
+func (r searchResults) Matches() iter.Seq2[render.Match, error] {
+	return func(yield func(render.Match, error) bool) {
 		for m, err := range r.Rows {
-			if !yield(termview.Match{Path: m.Path, Line: m.Line, Text: r.matcher.Excerpt(m)}, err) {
+			if !yield(render.Match{Path: m.Path, Line: m.Line, Text: r.matcher.Excerpt(m)}, err) {
 				return
 			}
 		}

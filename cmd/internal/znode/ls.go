@@ -14,7 +14,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
@@ -253,9 +252,9 @@ func listingTable(entries iter.Seq2[ops.Entry, error], style listStyle) render.V
 				name = e.Path
 			}
 			if colour := znodeNameStyle(e.Stat); colour != palette.Plain {
-				return termview.StyledPath{Path: name, Style: colour}
+				return render.StyledPath{Path: name, Style: colour}
 			}
-			return termview.Path(name)
+			return render.Path(name)
 		},
 	}}
 

@@ -10,7 +10,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -72,7 +71,7 @@ func quotaTable(all []ops.Quota) render.View {
 	return render.Table[ops.Quota]{
 		Rows: render.Rows(all),
 		Columns: []render.Column[ops.Quota]{
-			{Name: "path", Cell: func(q ops.Quota) any { return termview.Path(q.Path) }},
+			{Name: "path", Cell: func(q ops.Quota) any { return render.Path(q.Path) }},
 			{Name: "znodes", Cell: func(q ops.Quota) any { return number(q.Znodes) }},
 			{Name: "soft", Cell: func(q ops.Quota) any { return number(q.SoftZnodes) }},
 			{Name: "hard", Cell: func(q ops.Quota) any { return number(q.HardZnodes) }},

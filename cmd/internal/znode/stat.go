@@ -13,7 +13,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -140,7 +139,7 @@ func statRecord(s statResult, owner bool) render.View {
 }
 
 func statsTable(all []statResult, owner bool) render.View {
-	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return termview.Path(s.Path) }}}
+	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return render.Path(s.Path) }}}
 	for _, f := range display.StatFields {
 		columns = append(columns, render.Column[statResult]{Name: f.Name, Cell: func(s statResult) any { return f.Cell(&s.Stat) }})
 	}

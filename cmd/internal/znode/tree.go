@@ -14,7 +14,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/internal/text/palette"
@@ -212,10 +211,10 @@ func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {
 	return b
 }
 
-// treeView is a tree of znodes that implements [termview.NameDecoder].
+// treeView is a tree of znodes that implements [render.NameDecoder].
 type treeView struct{ render.Tree[*treeNode] }
 
-var _ termview.NameDecoder = treeView{}
+var _ render.NameDecoder = treeView{}
 
 func (v treeView) HasDecodedName() bool { return v.Root.hasDecodedName() }
 

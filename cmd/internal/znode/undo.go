@@ -15,7 +15,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -147,7 +146,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 			Rows: render.Rows(steps),
 			Columns: []render.Column[journal.Step]{
 				{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
-				{Name: "path", Cell: func(s journal.Step) any { return termview.Path(s.Path) }},
+				{Name: "path", Cell: func(s journal.Step) any { return render.Path(s.Path) }},
 			},
 		})
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/ops"
@@ -55,7 +54,7 @@ previous data and ACL.`,
 				Rows: render.Rows(rows),
 				Columns: []render.Column[savedChange]{
 					{Name: "action", Cell: func(c savedChange) any { return c.Action }},
-					{Name: "path", Cell: func(c savedChange) any { return termview.Path(c.Path) }},
+					{Name: "path", Cell: func(c savedChange) any { return render.Path(c.Path) }},
 					{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
 					{
 						Name: "value",

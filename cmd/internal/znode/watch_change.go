@@ -13,7 +13,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -120,7 +119,7 @@ func eventsView(a *cli.App, events func(func(eventOutput, error) bool), values b
 	return eventLog{Stream: stream, app: a, values: values}
 }
 
-// eventLog is a stream of watch events that implements [termview.Log].
+// eventLog is a stream of watch events that implements [render.Log].
 type eventLog struct {
 	render.Stream[eventOutput]
 
@@ -128,10 +127,10 @@ type eventLog struct {
 	values bool
 }
 
-var _ termview.Log = eventLog{}
+var _ render.Log = eventLog{}
 
-func (l eventLog) Entries() iter.Seq2[termview.LogEntry, error] {
-	return func(yield func(termview.LogEntry, error) bool) {
+func (l eventLog) Entries() iter.Seq2[render.LogEntry, error] {
+	return func(yield func(render.LogEntry, error) bool) {
 		for event, err := range l.Events {
 			if !yield(event.logEntry(l.app, l.values), err) {
 				return
@@ -199,9 +198,9 @@ func (o eventOutput) pipedLines() []string {
 }
 
 // logEntry returns the event as a terminal shows it.
-func (o eventOutput) logEntry(a *cli.App, values bool) termview.LogEntry {
+func (o eventOutput) logEntry(a *cli.App, values bool) render.LogEntry {
 	kind := watch.Kind(o.Event)
-	entry := termview.LogEntry{
+	entry := render.LogEntry{
 		Time:    o.Time,
 		Kind:    eventStyle(kind).Text(o.Event),
 		Path:    o.Path,

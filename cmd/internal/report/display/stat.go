@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -38,7 +37,7 @@ func Owner(s *ops.Stat) string {
 
 // Stat returns a printable record with a znode's path and Stat.
 func Stat(path string, s ops.Stat) render.Record {
-	fields := []render.Field{{Name: "path", Value: termview.Path(path)}}
+	fields := []render.Field{{Name: "path", Value: render.Path(path)}}
 	for _, f := range StatFields {
 		fields = append(fields, render.Field{Name: f.Name, Value: f.Cell(&s)})
 	}

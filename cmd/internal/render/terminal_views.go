@@ -1,7 +1,4 @@
-// Package termview describes the parts of a result that only a terminal shows. Package render lays them out.
-//
-// A view that implements one of the interfaces embeds an ordinary view, which provides all other output.
-package termview
+package render
 
 import (
 	"iter"
@@ -9,6 +6,9 @@ import (
 
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
+
+// The types in this file describe the parts of a result that only a terminal shows. A view that implements one of the
+// interfaces embeds an ordinary view, which provides all other output.
 
 // Path is a cell that holds a znode path or name. The text format on a terminal decodes names that are
 // percent-encoded URLs, and adds a footer that says so. All other output has the stored name.
