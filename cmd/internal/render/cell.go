@@ -8,7 +8,6 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
@@ -52,9 +51,9 @@ func (w *textWriter) formatCell(v any) cell {
 		return v
 	case string:
 		return cell{text: w.sanitize(v)}
-	case termview.Path:
+	case Path:
 		return cell{text: w.formatPath(string(v))}
-	case termview.StyledPath:
+	case StyledPath:
 		return styledCell(v.Style.Text(w.formatPath(v.Path)))
 	case palette.Text:
 		return styledCell(v.Map(w.sanitize))

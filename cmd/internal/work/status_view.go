@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
@@ -47,13 +46,13 @@ func statusView(a *cli.App, root string, r *status.Report) render.View {
 	}
 }
 
-// statusTable is the table of recipes. It implements [termview.NameDecoder] for the client names in the details.
+// statusTable is the table of recipes. It implements [render.NameDecoder] for the client names in the details.
 type statusTable struct {
 	render.Listed[status.Recipe]
 	hasDecodedName bool
 }
 
-var _ termview.NameDecoder = statusTable{}
+var _ render.NameDecoder = statusTable{}
 
 func (t statusTable) HasDecodedName() bool { return t.hasDecodedName }
 
@@ -62,14 +61,14 @@ type recipeFormatter struct {
 	now          time.Time
 	terminal     bool // show ages instead of times, and shorten names
 	wide         bool // do not shorten names
-	decodesNames bool // see [termview.Path]
+	decodesNames bool // see [render.Path]
 }
 
 // columns returns the table's columns. There are few, because the kinds of recipe share few metrics and the
 // table must fit in 80 characters.
 func (r recipeFormatter) columns() []render.Column[status.Recipe] {
 	return []render.Column[status.Recipe]{
-		{Name: "path", Cell: func(j status.Recipe) any { return termview.Path(j.Path) }},
+		{Name: "path", Cell: func(j status.Recipe) any { return render.Path(j.Path) }},
 		{Name: "kind", Cell: func(j status.Recipe) any { return string(j.Kind) }},
 		{
 			Name: "state",
