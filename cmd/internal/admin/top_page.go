@@ -150,16 +150,16 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 	for len(rows) < height-foot {
 		rows = append(rows, nil)
 	}
-	return append(rows, screen.Row{{Text: keys, Style: screen.Faint}})
+	return append(rows, screen.Row{{Text: keys, Style: palette.Faint}})
 }
 
 // heading returns the title row: the ensemble's name, its health and the sample time. If they do not fit, the health
 // takes priority.
 func (p *topPage) heading(width int) screen.Row {
 	v := p.verdict
-	style, state := screen.Style(palette.Title), v.Level.String()
+	style, state := palette.Title, v.Level.String()
 	if v.Level != health.Healthy {
-		style = screen.Style(palette.Alarm)
+		style = palette.Alarm
 		state += ": " + strings.TrimPrefix(v.Troubles[0].Server+": "+v.Troubles[0].What, ": ")
 	}
 
@@ -190,15 +190,15 @@ func (p *topPage) serverRows(width, height int) []screen.Row {
 		return rows
 	}
 
-	rows = append(rows, nil, screen.Row{{Text: fmt.Sprintf("%-*s%-*s  %s", name, "", each, "   PEAK REQUESTS", "   PEAK LATENCY"), Style: screen.Bold}})
+	rows = append(rows, nil, screen.Row{{Text: fmt.Sprintf("%-*s%-*s  %s", name, "", each, "   PEAK REQUESTS", "   PEAK LATENCY"), Style: palette.Bold}})
 	spaced := len(rows)+2*len(all)-1 <= height
 	for i, l := range all {
 		if spaced && i > 0 { // tall bars would touch the graph above them
 			rows = append(rows, nil)
 		}
 		requests, latency := p.historyCharts(l.Server, each)
-		row := screen.Text(l.Server).Beside(name, screen.Row{{Text: requests, Style: screen.Green}})
-		rows = append(rows, row.Beside(name+each+2, screen.Row{{Text: latency, Style: screen.Cyan}}))
+		row := screen.Text(l.Server).Beside(name, screen.Row{{Text: requests, Style: palette.Good}})
+		rows = append(rows, row.Beside(name+each+2, screen.Row{{Text: latency, Style: palette.Hint}}))
 	}
 	return rows[:min(len(rows), height)]
 }
@@ -240,7 +240,7 @@ func (p *topPage) clientRows(width, height int) []screen.Row {
 func noteRows(notes []string, maxRows int) []screen.Row {
 	var rows []screen.Row
 	for _, note := range notes[:min(len(notes), max(maxRows, 0))] {
-		rows = append(rows, screen.Row{{Text: render.Escape(note), Style: screen.Style(palette.Warning)}})
+		rows = append(rows, screen.Row{{Text: render.Escape(note), Style: palette.Warning}})
 	}
 	return rows
 }
@@ -286,11 +286,11 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 func roleSpan(u serverLoad) screen.Span {
 	switch {
 	case u.lacksQuorum:
-		return screen.Span{Text: "no quorum", Style: screen.Style(palette.Warning)}
+		return screen.Span{Text: "no quorum", Style: palette.Warning}
 	case u.Error != "":
-		return screen.Span{Text: cmp.Or(u.Role, "-"), Style: screen.Red}
+		return screen.Span{Text: cmp.Or(u.Role, "-"), Style: palette.Bad}
 	case u.Role == string(health.Leader):
-		return screen.Span{Text: u.Role, Style: screen.Green}
+		return screen.Span{Text: u.Role, Style: palette.Good}
 	}
 	return screen.Span{Text: cmp.Or(u.Role, "-")}
 }

@@ -32,7 +32,7 @@ func (p *page) detailsPaneRows(width int) []screen.Row {
 		rows = append(rows, d.text.draw(n, 0))
 	}
 	if d.text.countRows(room+1) > room {
-		d.tail[0] = screen.Row{{Text: "… ⏎ shows all", Style: screen.Faint}}
+		d.tail[0] = screen.Row{{Text: "… ⏎ shows all", Style: palette.Faint}}
 	}
 	return append(rows, d.tail...)
 }
@@ -44,7 +44,7 @@ func (p *page) pathRows(width int) []screen.Row {
 	rows := wrapToRows(readable, width, palette.Bold)
 	switch {
 	case p.pager == nil && len(rows) > paneNameRows:
-		return append(rows[:paneNameRows-1], screen.Row{{Text: "… ⏎ shows the whole name", Style: screen.Faint}})
+		return append(rows[:paneNameRows-1], screen.Row{{Text: "… ⏎ shows the whole name", Style: palette.Faint}})
 	case p.pager != nil && readable != p.selected:
 		return append(rows, wrapToRows("stored as "+p.selected, width, palette.Faint)...)
 	}
@@ -57,7 +57,7 @@ func (p *page) metadataRows(width int) []screen.Row {
 	rows := []screen.Row{nil}
 	field := func(name, format string, values ...any) {
 		for _, row := range wrapToRows(fmt.Sprintf(format, values...), width-labelWidth, palette.Plain) {
-			rows = append(rows, screen.Row{{Text: name, Style: screen.Faint}}.Beside(labelWidth, row))
+			rows = append(rows, screen.Row{{Text: name, Style: palette.Faint}}.Beside(labelWidth, row))
 			name = ""
 		}
 	}
@@ -65,7 +65,7 @@ func (p *page) metadataRows(width int) []screen.Row {
 	found, known := p.cache.stats[p.selected]
 	if p.value.path == p.selected {
 		if p.value.err != nil && found.Err == nil {
-			rows = append(rows, screen.Row{{Text: shortError(p.value.err), Style: screen.Red}})
+			rows = append(rows, screen.Row{{Text: shortError(p.value.err), Style: palette.Bad}})
 		}
 		for _, entry := range p.value.acl {
 			field("ACL", "%s", entry)
@@ -76,7 +76,7 @@ func (p *page) metadataRows(width int) []screen.Row {
 		return rows
 	}
 	if found.Err != nil {
-		return append(rows, screen.Row{{Text: shortError(found.Err), Style: screen.Red}})
+		return append(rows, screen.Row{{Text: shortError(found.Err), Style: palette.Bad}})
 	}
 
 	s := found.Stat

@@ -82,7 +82,7 @@ func (p *page) heading(width int, position string) screen.Row {
 	}
 
 	right := " " + position + " "
-	return screen.Text(left).Beside(width-len(right), screen.Text(right)).In(screen.Style(style))
+	return screen.Text(left).Beside(width-len(right), screen.Text(right)).In(style)
 }
 
 // panes draws the tree and, if the window is wide enough, the details pane beside it.
@@ -100,7 +100,7 @@ func (p *page) panes(width int) []screen.Row {
 		if i == len(rows) {
 			rows = append(rows, nil)
 		}
-		row := screen.Row{{Text: " │ ", Style: screen.Faint}}
+		row := screen.Row{{Text: " │ ", Style: palette.Faint}}
 		if i < len(details) {
 			row = append(row, details[i]...)
 		}
@@ -121,7 +121,7 @@ func (p *page) drawTreeRows(lines []treeRow, width int) []screen.Row {
 	for _, l := range lines {
 		row := p.drawTreeRow(l, siblings[ops.Parent(l.path)], width)
 		if l.path == p.selected {
-			row = row.In(screen.Selected)
+			row = row.In(palette.Selected)
 		}
 		rows = append(rows, row)
 	}
@@ -142,13 +142,13 @@ func (p *page) drawTreeRow(l treeRow, siblings []string, width int) screen.Row {
 	case found.Stat.EphemeralOwner != 0:
 		style = palette.Ephemeral
 	}
-	row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}}
+	row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: palette.Faint}}
 
 	problem := screen.Span{}
 	if l.expanded != nil && l.expanded.err != nil {
-		problem = screen.Span{Text: " " + shortError(l.expanded.err), Style: screen.Red}
+		problem = screen.Span{Text: " " + shortError(l.expanded.err), Style: palette.Bad}
 	}
-	right := screen.Span{Style: screen.Faint}
+	right := screen.Span{Style: palette.Faint}
 	switch {
 	case l.expanded != nil && l.expanded.filter != "":
 		right = span(fmt.Sprintf(" %d of %d", len(l.expanded.names), len(l.expanded.allChildren.names)), palette.Warning)

@@ -188,7 +188,7 @@ func foldCase(s string) string {
 }
 
 func span(text string, style palette.Style) screen.Span {
-	return screen.Span{Text: text, Style: screen.Style(style)}
+	return screen.Span{Text: text, Style: style}
 }
 
 func spansOf(t palette.Text) screen.Row {

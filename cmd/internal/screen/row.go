@@ -7,23 +7,10 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// Style is a text style, written as the parameters of an ANSI SGR escape sequence, such as "1" for bold.
-type Style string
-
-const (
-	Plain    = Style(palette.Plain)
-	Bold     = Style(palette.Bold)
-	Faint    = Style(palette.Faint)
-	Selected = Style(palette.Selected)
-	Red      = Style(palette.Bad)
-	Green    = Style(palette.Good)
-	Cyan     = Style(palette.Hint)
-)
-
 // Span is text of one style. Control characters in it are escaped.
 type Span struct {
 	Text  string
-	Style Style
+	Style palette.Style
 }
 
 // Row is a line of the window.
@@ -44,7 +31,7 @@ func (r Row) Width() int {
 // Fit truncates or pads r to exactly width columns. Padding has the style of the last span.
 func (r Row) Fit(width int) Row {
 	fitted := make(Row, 0, len(r)+1)
-	last := Plain
+	last := palette.Plain
 	for _, s := range r {
 		s.Text = render.Escape(s.Text)
 		if w := render.Width(s.Text); w > width {
@@ -65,7 +52,7 @@ func (r Row) Fit(width int) Row {
 }
 
 // In returns a copy of r with every span set to style.
-func (r Row) In(style Style) Row {
+func (r Row) In(style palette.Style) Row {
 	painted := make(Row, len(r))
 	for i, s := range r {
 		painted[i] = Span{s.Text, style}
@@ -80,7 +67,7 @@ func (r Row) Beside(width int, other Row) Row { return append(r.Fit(width), othe
 func (r Row) renderLine(width int) string {
 	var b strings.Builder
 	for _, s := range r.Fit(width) {
-		b.WriteString(palette.Style(s.Style).Paint(s.Text))
+		b.WriteString(s.Style.Paint(s.Text))
 	}
 	return b.String()
 }

@@ -3,6 +3,8 @@ package screen
 import (
 	"slices"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Column is a column of a [Table].
@@ -65,11 +67,11 @@ func (t *Table[T]) Rows(all []T, width, height int) []Row {
 	rows := []Row{t.drawRow(width, func(i int, c Column[T]) Span {
 		switch {
 		case i == t.By && t.Reverse:
-			return Span{c.Name + "↑", Bold}
+			return Span{c.Name + "↑", palette.Bold}
 		case i == t.By:
-			return Span{c.Name + "↓", Bold}
+			return Span{c.Name + "↓", palette.Bold}
 		}
-		return Span{c.Name, Faint}
+		return Span{c.Name, palette.Faint}
 	})}
 	for _, item := range sorted[t.top:min(len(sorted), t.top+t.height)] {
 		rows = append(rows, t.drawRow(width, func(_ int, c Column[T]) Span { return c.Cell(item) }))
