@@ -163,6 +163,9 @@ func NewRoot(a *cli.App) *cobra.Command { return newRoot(a) }
 // Synopsis returns the usage line of cmd, which must come from [Tree].
 func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 
+// IsShellOnly reports whether cmd exists only in zooctl's shell. cmd must come from [Tree].
+func IsShellOnly(cmd *cobra.Command) bool { return spec.Has(cmd, spec.ShellOnly) }
+
 // Topics returns the text of each help topic, keyed by name.
 func Topics() map[string]string {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)

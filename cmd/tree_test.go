@@ -34,7 +34,7 @@ func TestEveryCommandHasWellFormedHelp(t *testing.T) {
 		assert.LessOrEqual(t, len(purpose), 2*defaultHelpWidth, "the first paragraph of Long must fit on two lines")
 		assert.Contains(t, c.Example, "\n", "Example must have at least two lines")
 
-		if !spec.DeclaresArgs(c) {
+		if spec.Of(c).Access == spec.AccessNone {
 			t.Error("Annotations must come from spec.Reads, MayWrite, Writes or Local")
 		}
 

@@ -60,7 +60,7 @@ func addManPages(c *cobra.Command, files map[string][]byte) {
 	for _, sub := range c.Commands() {
 		addManPages(sub, files)
 	}
-	if c.Annotations["shell"] == "only" || c.Hidden {
+	if cmd.IsShellOnly(c) || c.Hidden {
 		return
 	}
 	name := strings.ReplaceAll(c.CommandPath(), " ", "-")
@@ -120,7 +120,7 @@ func renderManPage(c *cobra.Command, name string) []byte {
 // listCommands writes a man page reference for each subcommand of c, recursively.
 func listCommands(b *bytes.Buffer, c *cobra.Command) {
 	for _, sub := range c.Commands() {
-		if sub.Annotations["shell"] == "only" || sub.Hidden {
+		if cmd.IsShellOnly(sub) || sub.Hidden {
 			continue
 		}
 		fmt.Fprintf(b, ".TP\n.BR %s (1)\n%s\n", escapeRoff(strings.ReplaceAll(sub.CommandPath(), " ", "-")), escapeRoff(sub.Short))

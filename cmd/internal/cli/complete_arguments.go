@@ -20,7 +20,7 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 		a.completeByKind(sub)
 	}
 
-	if !spec.DeclaresArgs(cmd) {
+	if spec.Of(cmd).Access == spec.AccessNone {
 		return
 	}
 

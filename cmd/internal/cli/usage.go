@@ -52,7 +52,7 @@ func (a App) Command(words []string) *cobra.Command {
 
 // checkArgCount compares the number of arguments with the declaration, unless cmd checks that itself.
 func checkArgCount(cmd *cobra.Command) error {
-	if cmd.Args != nil || !spec.DeclaresArgs(cmd) || spec.Has(cmd, spec.Program) {
+	if cmd.Args != nil || spec.Of(cmd).Access == spec.AccessNone || spec.Has(cmd, spec.Program) {
 		return nil
 	}
 	return Between(spec.Of(cmd).ArgRange())(cmd, cmd.Flags().Args())

@@ -8,8 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Declarations are stored in cobra's string annotations, and only this file knows the encoding. Other
-// programs can see the annotations, for example through cmd.Tree, so the keys and values must not change.
+// Declarations are stored in cobra's string annotations, and only this file knows the encoding.
 
 const (
 	accessKey     = "access"
@@ -17,6 +16,7 @@ const (
 	exitsKey      = "exits"
 	formatsKey    = "formats"
 	emptyKey      = "if-empty"
+	traitsKey     = "traits" // the bit mask, in decimal
 	unixToolKey   = "like"
 	topicsKey     = "topics"
 	writeFlagsKey = "writes-with" // present for AccessMayWrite
@@ -24,41 +24,11 @@ const (
 
 var accessNames = [...]string{AccessLocal: "local", AccessRead: "reads", AccessMayWrite: "reads", AccessWrite: "writes"}
 
-var traitAnnotations = [...]struct {
-	trait      Trait
-	key, value string
-}{
-	{Program, "program", "yes"},
-	{UsesMutationPipeline, "gate", "own"},
-	{OwnConfirmation, "question", "own"},
-	{NeverProtected, "protected", "refused"},
-	{TemporaryWritesOnly, "holds", "only"},
-	{ChangesFiles, "files", "changed"},
-	{rateLimited, "walks", "yes"},
-	{FiniteStream, "stream", "finite"},
-	{OutputForEval, "answer", "evaluated"},
-	{ExportsCluster, "exports", "cluster"},
-	{NegativeNumbers, "numbers", "yes"},
-	{ReadsInput, "input", "stdin"},
-	{ShellOnly, "shell", "only"},
-	{Group, "group", "yes"},
-	{NamesNewZnodes, "names", "new"},
-	{CreatesNothing, "creates", "nothing"},
-	{ImpliesRun, "implies", "run"},
-	{Creates, "creates", "znode"},
-	{Deletes, "deletes", "znode"},
-	{Watches, "watches", "znodes"},
-	{ChecksVersion, "version", "checked"},
-	{WritesLastArgument, "last-argument", "written"},
-}
-
 // Annotations returns c as the annotations of a cobra command.
 func (c Command) Annotations() map[string]string {
 	annotations := map[string]string{}
-	for _, t := range traitAnnotations {
-		if c.Traits&t.trait != 0 {
-			annotations[t.key] = t.value
-		}
+	if c.Traits != 0 {
+		annotations[traitsKey] = strconv.FormatUint(uint64(c.Traits), 10)
 	}
 
 	setIfAny := func(key string, words ...string) {
@@ -88,6 +58,7 @@ func (c Command) Annotations() map[string]string {
 func Of(cmd *cobra.Command) Command {
 	c := Command{
 		Access:   Access(slices.Index(accessNames[1:], cmd.Annotations[accessKey]) + 1),
+		Traits:   traitsOf(cmd),
 		Formats:  strings.Fields(cmd.Annotations[formatsKey]),
 		IfEmpty:  cmd.Annotations[emptyKey],
 		Namesake: cmd.Annotations[unixToolKey],
@@ -96,11 +67,6 @@ func Of(cmd *cobra.Command) Command {
 
 	if flags, ok := cmd.Annotations[writeFlagsKey]; ok {
 		c.Access, c.WriteFlags = AccessMayWrite, strings.Fields(flags)
-	}
-	for _, t := range traitAnnotations {
-		if cmd.Annotations[t.key] == t.value {
-			c.Traits |= t.trait
-		}
 	}
 
 	for word := range strings.FieldsSeq(cmd.Annotations[argsKey]) {
@@ -115,24 +81,21 @@ func Of(cmd *cobra.Command) Command {
 }
 
 // Has reports whether cmd has one of the traits. It is faster than [Of].
-func Has(cmd *cobra.Command, traits Trait) bool {
-	for _, t := range traitAnnotations {
-		if traits&t.trait != 0 && cmd.Annotations[t.key] == t.value {
-			return true
-		}
+func Has(cmd *cobra.Command, traits Trait) bool { return traitsOf(cmd)&traits != 0 }
+
+func traitsOf(cmd *cobra.Command) Trait {
+	text, ok := cmd.Annotations[traitsKey]
+	if !ok {
+		return 0
 	}
-	return false
+
+	mask, _ := strconv.ParseUint(text, 10, 0) // Annotations has written a valid number
+	return Trait(mask)
 }
 
 // HasFormat reports whether cmd declares format as an additional --output format.
 func HasFormat(cmd *cobra.Command, format string) bool {
 	return slices.Contains(strings.Fields(cmd.Annotations[formatsKey]), format)
-}
-
-// DeclaresArgs reports whether the declaration of cmd lists its arguments.
-func DeclaresArgs(cmd *cobra.Command) bool {
-	_, ok := cmd.Annotations[argsKey]
-	return ok
 }
 
 func encodeArgs(args []Arg) string {
