@@ -30,7 +30,7 @@ func resolveArguments(t *testing.T, env map[string]string, stderr io.Writer, wor
 		forEachCommand(root, func(c *cobra.Command) {
 			c.RunE = func(_ *cobra.Command, given []string) (err error) {
 				args = given
-				ensemble, err = a.ChosenEnsemble()
+				ensemble, err = a.Sessions.ChosenEnsemble()
 				return err
 			}
 		})

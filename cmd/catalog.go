@@ -34,12 +34,12 @@ var completionIndex = sync.OnceValue(func() map[string]catalog.List {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, nil)
 	index := map[string]catalog.List{}
 	for _, entry := range allCommands() {
-		for _, alias := range entry.New(&a).Aliases {
+		for _, alias := range entry.New(a).Aliases {
 			index[alias] = catalog.List{entry}
 		}
 	}
 
-	for _, builtin := range repl.ShellCommands(&a) {
+	for _, builtin := range repl.ShellCommands(a) {
 		if builtin.ValidArgsFunction == nil { // a custom function may look up other commands
 			index[builtin.Name()] = nil
 		}

@@ -14,7 +14,7 @@ import (
 func treeFor(line string) *cobra.Command {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
 	a.Line.Words = strings.Fields(line)
-	return newRoot(&a)
+	return newRoot(a)
 }
 
 func hasCommand(root *cobra.Command, name string) bool {

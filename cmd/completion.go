@@ -68,7 +68,7 @@ In bash, the script has no dependencies. In zsh, run compinit before you load th
 				return completeBash(a, cmd, request)
 			}
 
-			if ok, err := CompletionScript(cmd.Root(), args[0], a.Out); ok {
+			if ok, err := CompletionScript(cmd.Root(), args[0], a.IO.Out); ok {
 				return err
 			}
 			return cli.UsageErrorf(cmd, "unknown shell %q: expected bash, zsh, fish or powershell", args[0])
@@ -99,7 +99,7 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashCompletionRequest) error
 	expandVariables(later, a.Shell.Getenv)
 
 	request := &completion.Request{LaterWords: later}
-	list, file := a.Suggest(completion.WithRequest(cmd.Context(), request), words[min(1, len(words)-1):])
+	list, file := cli.NewCompleter(a).Suggest(completion.WithRequest(cmd.Context(), request), words[min(1, len(words)-1):])
 	if file && len(list) == 0 {
 		return cli.Reported(exit.No)
 	}
@@ -115,7 +115,7 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashCompletionRequest) error
 	if answer != "" {
 		answer += "\n"
 	}
-	_, err := io.WriteString(a.Out, answer)
+	_, err := io.WriteString(a.IO.Out, answer)
 	return err
 }
 

@@ -80,8 +80,8 @@ func checkExamples(t *testing.T, shell string) {
 // parseCommandLine validates a command line without running the command.
 func parseCommandLine(words []string) error {
 	a := cli.New(strings.NewReader(""), nil, nil, func(string) string { return "" }, newRoot)
-	a.Line.Words, a.IsSet = words, map[string]bool{}
-	root := newRoot(&a)
+	a.Line.Words, a.Settings.IsSet = words, map[string]bool{}
+	root := newRoot(a)
 
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 		if c.Args != nil || spec.Has(c, spec.Program) {

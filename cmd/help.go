@@ -79,10 +79,10 @@ func showHelp(ctx context.Context, a *cli.App, cmd *cobra.Command) error {
 
 // showPage builds a help page with fill and prints it, through a pager if necessary.
 func showPage(ctx context.Context, a *cli.App, fill func(*helpPage)) error {
-	columns, _ := a.Window()
+	columns, _ := a.IO.Window()
 	p := helpPage{width: min(max(cmp.Or(columns, defaultHelpWidth), minHelpWidth), maxHelpWidth)}
 	fill(&p)
-	return a.Paged(ctx, func(w io.Writer) error {
+	return a.IO.Paged(ctx, func(w io.Writer) error {
 		_, err := io.WriteString(w, p.String())
 		return err
 	})

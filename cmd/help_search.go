@@ -45,7 +45,7 @@ func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words [
 func showMatches(ctx context.Context, a *cli.App, root *cobra.Command, query string, matches []guess.Match) error {
 	const maxMatches, column = 12, 22
 	if best := matches[0]; len(matches) == 1 || (best.IsStrongMatch() && !matches[1].IsStrongMatch()) {
-		a.Notice(fmt.Sprintf("showing 'zooctl help %s', the best match for %q", best.Name, query))
+		a.IO.Notice(fmt.Sprintf("showing 'zooctl help %s', the best match for %q", best.Name, query))
 		return showNamedHelp(ctx, a, root, strings.Fields(best.Name))
 	}
 

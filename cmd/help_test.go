@@ -41,7 +41,7 @@ func TestEveryHelpPageFitsTerminalWidth(t *testing.T) {
 	a := cli.New(nil, nil, nil, func(string) string { return "/home/user" }, newRoot)
 	for _, topic := range topics {
 		p := &helpPage{width: defaultHelpWidth}
-		p.writeTopic(topic, &a, root)
+		p.writeTopic(topic, a, root)
 		checkWidth(t, topic.name, p)
 	}
 }

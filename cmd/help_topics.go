@@ -142,7 +142,7 @@ func firstCommand(c *cobra.Command, matches func(*cobra.Command) bool) *cobra.Co
 
 func (p *helpPage) writeContextsHelp(a *cli.App, _ *cobra.Command) {
 	p.writeProse("A context stores the servers and settings of an ensemble under a name. 'zooctl context add' writes it to " +
-		a.Dirs().ContextFile() + `, which you can also edit. Only the "servers" field is required. Flags
+		a.Shell.Dirs().ContextFile() + `, which you can also edit. Only the "servers" field is required. Flags
 and environment variables override the other fields. The file never contains secrets.
 `)
 	for line := range strings.Lines(config.Example) {

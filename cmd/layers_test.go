@@ -154,7 +154,7 @@ func TestLayerRulesRejectForbiddenImports(t *testing.T) {
 	}
 }
 
-// Commands must connect through App.Do or App.Keep, which apply the timeouts and manage the session.
+// Commands must connect through Sessions.Do or Sessions.Keep, which apply the timeouts and manage the session.
 func TestCommandsDoNotCallDialDirectly(t *testing.T) {
 	t.Parallel()
 	for _, group := range commandGroups {
@@ -162,7 +162,7 @@ func TestCommandsDoNotCallDialDirectly(t *testing.T) {
 		assert.NotEmpty(t, files, "Go files in %s", group)
 		for _, file := range files {
 			if !strings.HasSuffix(file, "_test.go") && strings.Contains(string(must.Get(os.ReadFile(file))(t)), "ops.Dial(") {
-				t.Errorf("%s calls ops.Dial, want App.Do or App.Keep", file)
+				t.Errorf("%s calls ops.Dial, want Sessions.Do or Sessions.Keep", file)
 			}
 		}
 	}

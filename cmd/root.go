@@ -29,10 +29,10 @@ machines, and runs local ensembles for tests.`,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.Begin(cmd) },
 	}
 
-	root.SetIn(a.In)
-	root.SetOut(a.Out)
-	root.SetErr(a.Err)
-	root.SetFlagErrorFunc(a.FlagError)
+	root.SetIn(a.IO.In)
+	root.SetOut(a.IO.Out)
+	root.SetErr(a.IO.Err)
+	root.SetFlagErrorFunc(a.Reporter.FlagError)
 	// The error is ignored, because stdout may be closed.
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { _ = showHelp(cmd.Context(), a, cmd) })
 
@@ -98,7 +98,7 @@ func runWithoutCommand(a *cli.App, root *cobra.Command) error {
 		return &cli.UsageError{Reason: nothingWasRun, Hint: pipeToShell.With()}
 	}
 
-	if stdin, ok := a.In.(*os.File); !ok || !isTerminal(stdin) || !a.Terminal {
+	if stdin, ok := a.IO.In.(*os.File); !ok || !isTerminal(stdin) || !a.IO.Terminal {
 		defer warnOfMissingCommand(a)
 		return showHelp(root.Context(), a, root)
 	}
@@ -112,13 +112,13 @@ func runWithoutCommand(a *cli.App, root *cobra.Command) error {
 }
 
 func warnOfMissingCommand(a *cli.App) {
-	a.Warn(nothingWasRun + "; " + a.Addressed(pipeToShell.With()))
+	a.IO.Warn(nothingWasRun + "; " + a.IO.Addressed(pipeToShell.With()))
 }
 
 // hasInput reports whether stdin is a pipe or a non-empty regular file. It reads nothing, because a pipe may stay
 // open forever, or feed a loop in the calling script.
 func hasInput(a *cli.App) bool {
-	stdin, ok := a.In.(*os.File)
+	stdin, ok := a.IO.In.(*os.File)
 	if !ok {
 		return false
 	}
@@ -153,7 +153,7 @@ func missingCommandError(a *cli.App, root *cobra.Command) error {
 func Tree() *cobra.Command {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
 	a.Shell.InShell = true
-	return newRoot(&a)
+	return newRoot(a)
 }
 
 // NewRoot builds the command tree for an invocation of a. Tests pass it to [cli.New] to run commands in their own
@@ -169,12 +169,12 @@ func IsShellOnly(cmd *cobra.Command) bool { return spec.Has(cmd, spec.ShellOnly)
 // Topics returns the text of each help topic, keyed by name.
 func Topics() map[string]string {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
-	root := newRoot(&a)
+	root := newRoot(a)
 	pages := map[string]string{}
 
 	for _, t := range topics {
 		p := helpPage{width: defaultHelpWidth}
-		p.writeTopic(t, &a, root)
+		p.writeTopic(t, a, root)
 		pages[t.name] = p.String()
 	}
 	return pages

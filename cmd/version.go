@@ -30,7 +30,7 @@ func newVersion(a *cli.App) *cobra.Command {
 		Annotations: spec.Local(),
 		RunE: func(*cobra.Command, []string) error {
 			b := readBuildInfo()
-			return a.Print(render.Record{
+			return a.IO.Print(render.Record{
 				Value: b,
 				Fields: []render.Field{
 					{Name: "version", Value: b.Version}, {Name: "revision", Value: b.Revision}, {Name: "go", Value: b.Go}, {Name: "platform", Value: b.Platform},

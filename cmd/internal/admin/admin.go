@@ -99,12 +99,12 @@ func (f *adminFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 
 	if slices.Contains(resetCommands, word) {
-		if err := a.CheckWritable(cmd); err != nil {
+		if err := a.Mutations.CheckWritable(cmd); err != nil {
 			return err
 		}
 	}
 
-	cfg, err := a.DialConfig(cmd.Context(), 0)
+	cfg, err := a.Sessions.DialConfig(cmd.Context(), 0)
 	if err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func (f *adminFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		}
 		return askAdminServer(ctx, server, int(f.sources.adminPort), word)
 	})
-	return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), context.Cause(cmd.Context()), failures.OrNil())
+	return cmp.Or(a.IO.Print(answersView(answers, len(cfg.Servers) > 1)), context.Cause(cmd.Context()), failures.OrNil())
 }
 
 // askWord sends a four-letter word to a server. If the whitelist refuses the word and adminPort is not 0, it

@@ -52,10 +52,10 @@ stops are included.`,
 
 			parent := "/"
 			if len(args) == 1 {
-				parent = a.Path(args[0])
+				parent = a.Shell.Path(args[0])
 			}
 
-			result, err := load.Run(cmd.Context(), a.Keep(cmd.Context(), false).Open, parent, flags.plan)
+			result, err := load.Run(cmd.Context(), a.Sessions.Keep(cmd.Context(), false).Open, parent, flags.plan)
 			if errors.Is(err, load.ErrPlan) {
 				return cli.UsageErrorf(cmd, "%v", err)
 			}
@@ -64,7 +64,7 @@ stops are included.`,
 			}
 
 			warnAboutBench(a, result, before)
-			return errors.Join(a.Print(benchView(result, before, flags.histogram)), err)
+			return errors.Join(a.IO.Print(benchView(result, before, flags.histogram)), err)
 		},
 	}
 
@@ -108,12 +108,12 @@ func (f *benchFlags) parse(cmd *cobra.Command) (err error) {
 func warnAboutBench(a *cli.App, result, before *load.Result) {
 	all := result.Requests[len(result.Requests)-1]
 	if all.Failed > 0 {
-		a.Notice(fmt.Sprintf("%d requests failed; first error: %s", all.Failed, all.Why))
+		a.IO.Notice(fmt.Sprintf("%d requests failed; first error: %s", all.Failed, all.Why))
 	}
 	if all.Unsent > 0 {
-		a.Notice(fmt.Sprintf("the servers answered %.0f requests per second of the planned %.0f: %d were never sent", all.Rate, result.Plan.Rate, all.Unsent))
+		a.IO.Notice(fmt.Sprintf("the servers answered %.0f requests per second of the planned %.0f: %d were never sent", all.Rate, result.Plan.Rate, all.Unsent))
 	}
 	if before != nil && !result.Plan.Like(&before.Plan) {
-		a.Notice("the earlier run used different settings, so the results are not directly comparable")
+		a.IO.Notice("the earlier run used different settings, so the results are not directly comparable")
 	}
 }

@@ -61,7 +61,7 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 				}
 			}
 
-			return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 				text, status, err := conn.EnsembleConfig(ctx)
 				if err != nil {
 					return err
@@ -77,17 +77,17 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 					view = render.Text{Text: version + " " + servers, Value: map[string]string{"version": "0x" + version, "servers": servers}}
 				}
 
-				if err := a.Print(view); err != nil || !stat {
+				if err := a.IO.Print(view); err != nil || !stat {
 					return err
 				}
-				return a.Print(display.Stat(configPath, status))
+				return a.IO.Print(display.Stat(configPath, status))
 			})
 		},
 	}
 
-	cli.ZkCliFlag(a, cmd, &clients, "clients", "c")
-	cli.ZkCliFlag(a, cmd, &stat, "stat", "s")
-	cli.ZkCliFlag(a, cmd, &watch, "watch", "w")
+	a.Shell.ZkCliFlag(cmd, &clients, "clients", "c")
+	a.Shell.ZkCliFlag(cmd, &stat, "stat", "s")
+	a.Shell.ZkCliFlag(cmd, &watch, "watch", "w")
 
 	return cmd
 }
@@ -97,16 +97,16 @@ const configPath = "/zookeeper/config"
 // watchConfig sets a one-shot watch so that the shell reports the next membership change. The watch uses a
 // separate session without a chroot.
 func watchConfig(ctx context.Context, a *cli.App) error {
-	ctx, cancel := a.WithTimeout(ctx)
+	ctx, cancel := a.Sessions.WithTimeout(ctx)
 	defer cancel()
-	conn, err := a.Keep(ctx, false).OpenWith(ctx, withoutChroot)
+	conn, err := a.Sessions.Keep(ctx, false).OpenWith(ctx, withoutChroot)
 	if err != nil {
 		return err
 	}
 	key := watches.Key{Ensemble: a.Shell.Ensemble, Path: configPath, Kind: watches.Data}
 
 	// The session makes no writes, so an error from closing it is harmless.
-	return a.Shell.Watches.Once(ctx, conn, key, a.Output, func() { _ = conn.Close() })
+	return a.Shell.Watches.Once(ctx, conn, key, a.IO.Output, func() { _ = conn.Close() })
 }
 
 // withoutChroot clears the chroot, because /zookeeper/config is only visible from the real root.

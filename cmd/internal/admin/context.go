@@ -45,14 +45,14 @@ func currentContextName(a *cli.App) (string, error) {
 	if a.Shell.Ensemble.Count() > 0 && a.Shell.Ensemble != inherited {
 		return a.Shell.Ensemble.Context, nil
 	}
-	chosen, err := a.Dirs().Current()
+	chosen, err := a.Shell.Dirs().Current()
 	return chosen.Context, err
 }
 
 // reportOverride prints a notice if an environment variable overrides the current context, which is name.
 func reportOverride(a *cli.App, name string) {
 	if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Context: name}); override != "" {
-		a.Notice("the default is context " + name + override)
+		a.IO.Notice("the default is context " + name + override)
 	}
 }
 

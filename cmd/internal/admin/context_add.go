@@ -59,7 +59,7 @@ unsupported security setting causes an error.`,
 				return cli.UsageErrorf(cmd, "%v", err)
 			}
 
-			secrets := javafiles.SecretsOf(a.Dirs(), args[0])
+			secrets := javafiles.SecretsOf(a.Shell.Dirs(), args[0])
 			err := o.run(a, cmd, args, secrets)
 			return cmp.Or(err, contextError(cmd, args[0], secrets.Prune()))
 		},
@@ -93,7 +93,7 @@ func (f *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, sec
 		}
 	}
 
-	c, err := a.ContextOfFlags(cmd)
+	c, err := a.Sessions.ContextOfFlags(cmd)
 	if err != nil {
 		return err
 	}
@@ -102,15 +102,15 @@ func (f *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, sec
 		return contextError(cmd, name, err)
 	}
 
-	if err := a.Dirs().PutContext(name, c, f.replace); err != nil {
+	if err := a.Shell.Dirs().PutContext(name, c, f.replace); err != nil {
 		return contextError(cmd, name, err)
 	}
 	for _, note := range imported.Notes() {
-		a.Notice(note)
+		a.IO.Notice(note)
 	}
 
 	if a.Shell.Ensemble.Context == name {
-		a.UseEnsemble(a.Shell.Ensemble) // make the running shell pick up the new settings
+		a.Sessions.UseEnsemble(a.Shell.Ensemble) // make the running shell pick up the new settings
 	}
 	return nil
 }

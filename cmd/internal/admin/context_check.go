@@ -43,7 +43,7 @@ their maxSessionTimeout, and a shorter timeout shortens the outage that a job su
 		Example: `  zooctl context check
   zooctl context check dev prod`,
 		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.ExitCodes(exit.BadData)),
-		ValidArgsFunction: a.CompleteContexts,
+		ValidArgsFunction: cli.NewCompleter(a).Contexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runContextCheck(a, cmd, args)
 		},
@@ -69,19 +69,19 @@ func runContextCheck(a *cli.App, cmd *cobra.Command, args []string) error {
 		row, err := checkContext(a, cmd, name)
 		if err != nil {
 			if len(args) > 1 && cmd.Context().Err() == nil { // the error names the servers, but not the context
-				a.Notice("context " + name + " failed the check")
+				a.IO.Notice("context " + name + " failed the check")
 			}
-			codes = append(codes, a.Report(cmd.Context(), err))
+			codes = append(codes, a.Reporter.Report(cmd.Context(), err))
 			continue
 		}
 
 		if row.closedRoot && isTerminalText(a) {
-			a.Notice("context " + name + " connects, but may not read the root znode, so its permissions were not checked")
+			a.IO.Notice("context " + name + " connects, but may not read the root znode, so its permissions were not checked")
 		}
 		rows = append(rows, row)
 	}
 
-	if err := a.Print(contextCheckTable(rows, isTerminalText(a))); err != nil {
+	if err := a.IO.Print(contextCheckTable(rows, isTerminalText(a))); err != nil {
 		return err
 	}
 	return cli.Exit(cli.Worst(codes))
@@ -92,11 +92,11 @@ func checkContext(a *cli.App, cmd *cobra.Command, name string) (contextCheckResu
 	result := contextCheckResult{Context: name}
 	began := time.Now()
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	inContext := a.InContext(name)
-	err := inContext.DoApart(ctx, nil, func(ctx context.Context, conn *ops.Conn) error {
+	err := inContext.Sessions.DoApart(ctx, nil, func(ctx context.Context, conn *ops.Conn) error {
 		_, _, err := conn.Children(ctx, "/")
 
 		// The tenants of a shared ensemble often may not read its root. Servers that reject the session itself
@@ -119,7 +119,7 @@ func checkContext(a *cli.App, cmd *cobra.Command, name string) (contextCheckResu
 	}
 
 	// The error's hint must describe the tested context.
-	a.Line.Target = inContext.Line.Target
+	a.Sessions.Resolved = inContext.Sessions.Resolved
 
 	// After --timeout, the error says only that a request was canceled.
 	cause := context.Cause(ctx)

@@ -32,7 +32,7 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
   zooctl context ls -o json`,
 		Annotations: spec.Local(spec.ExitCodes(exit.BadData), spec.IfEmpty("no contexts")),
 		RunE: func(*cobra.Command, []string) error {
-			names, all, err := a.Dirs().Contexts()
+			names, all, err := a.Shell.Dirs().Contexts()
 			if err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
 				rows[i] = listedContext{name, name == used, newContextJSON(all[name])}
 			}
 
-			return a.Print(render.Table[listedContext]{
+			return a.IO.Print(render.Table[listedContext]{
 				Rows: render.Rows(rows),
 				Columns: []render.Column[listedContext]{
 					{Name: "name", Cell: func(c listedContext) any { return c.Name }},

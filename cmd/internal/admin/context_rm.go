@@ -23,19 +23,19 @@ The data in ZooKeeper is not affected.`,
 		Example: `  zooctl context rm stage
   zooctl context rm dev && zooctl context ls`,
 		Annotations:       spec.Local(spec.Word, spec.ExitCodes(exit.BadData, exit.NotFound, exit.CannotCreate)),
-		ValidArgsFunction: a.CompleteContexts,
+		ValidArgsFunction: cli.NewCompleter(a).Contexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			secrets := javafiles.SecretsOf(a.Dirs(), args[0])
-			if err := a.Dirs().RemoveContext(args[0]); err != nil {
+			secrets := javafiles.SecretsOf(a.Shell.Dirs(), args[0])
+			if err := a.Shell.Dirs().RemoveContext(args[0]); err != nil {
 				return contextError(cmd, args[0], err)
 			}
 
 			if a.Shell.Ensemble.Context == args[0] {
 				a.Shell.Ensemble = cli.Ensemble{}
 			}
-			chosen, err := a.Dirs().Current()
+			chosen, err := a.Shell.Dirs().Current()
 			if err == nil && chosen.Context == args[0] {
-				err = a.Dirs().Choose(config.Choice{})
+				err = a.Shell.Dirs().Choose(config.Choice{})
 			}
 
 			return cmp.Or(err, contextError(cmd, args[0], secrets.Prune()))

@@ -58,7 +58,7 @@ variable overrides the current context, zooctl says so on stderr.`,
 		Example: `  zooctl context show
   zooctl context show prod -o json`,
 		Annotations:       spec.Local(spec.Word.Optional(), spec.ExitCodes(exit.BadData, exit.NotFound)),
-		ValidArgsFunction: a.CompleteContexts,
+		ValidArgsFunction: cli.NewCompleter(a).Contexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runContextShow(a, cmd, args)
 		},
@@ -95,20 +95,20 @@ func runContextShow(a *cli.App, cmd *cobra.Command, args []string) (err error) {
 	if isCurrent {
 		reportOverride(a, name)
 	}
-	return a.Print(contextRecord(newContextJSON(c)))
+	return a.IO.Print(contextRecord(newContextJSON(c)))
 }
 
 // loadContext returns the settings of the named context. The name of a local cluster yields only its servers.
 func loadContext(a *cli.App, cmd *cobra.Command, name string) (config.Context, error) {
-	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
-		t, err := a.InContext(name).Target(cmd.Context())
+	if named, _ := a.Sessions.NamedEnsemble(name); named.Cluster != "" {
+		t, err := a.InContext(name).Sessions.Target(cmd.Context())
 		if err != nil {
 			return config.Context{}, err
 		}
 		return config.Context{Servers: strings.Split(t.String(), ",")}, nil
 	}
 
-	c, err := a.Dirs().Context(name)
+	c, err := a.Shell.Dirs().Context(name)
 	return c, contextError(cmd, name, err)
 }
 

@@ -27,7 +27,7 @@ are already open do not switch.`,
 		Example: `  zooctl context use prod
   zooctl context use -`,
 		Annotations:       spec.Local(spec.Word, spec.ExitCodes(exit.BadData, exit.NotFound)),
-		ValidArgsFunction: a.CompleteEnsembles,
+		ValidArgsFunction: cli.NewCompleter(a).Ensembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runContextUse(a, cmd, args)
 		},
@@ -39,7 +39,7 @@ func runContextUse(a *cli.App, cmd *cobra.Command, args []string) error {
 	choice := config.Choice{Context: args[0]}
 	if args[0] == "-" {
 		var err error
-		if choice, err = a.Dirs().Previous(); err != nil {
+		if choice, err = a.Shell.Dirs().Previous(); err != nil {
 			return err
 		}
 		if choice.IsZero() {
@@ -48,7 +48,7 @@ func runContextUse(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 
 	if choice.Context != "" {
-		named, err := a.NamedEnsemble(choice.Context)
+		named, err := a.Sessions.NamedEnsemble(choice.Context)
 		if err != nil {
 			return contextError(cmd, choice.Context, err)
 		}
@@ -57,16 +57,16 @@ func runContextUse(a *cli.App, cmd *cobra.Command, args []string) error {
 
 	saved := cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster}
 	if a.Shell.InShell {
-		a.UseEnsemble(saved)
+		a.Sessions.UseEnsemble(saved)
 	}
-	if err := a.Dirs().Choose(choice); err != nil {
+	if err := a.Shell.Dirs().Choose(choice); err != nil {
 		return err
 	}
 
 	if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, saved); override != "" {
-		a.Notice("the default is now " + choice.String() + override)
+		a.IO.Notice("the default is now " + choice.String() + override)
 	} else {
-		a.Notice("commands now use " + choice.String())
+		a.IO.Notice("commands now use " + choice.String())
 	}
 	return nil
 }

@@ -30,8 +30,8 @@ func parseDirArgument(a *cli.App, cmd *cobra.Command, arg string) (dir, path str
 	if arg == "" {
 		return "", "", cli.UsageErrorf(cmd, "the DIR argument is an empty string: specify a data directory")
 	}
-	if dir, path, ok := a.DiskSide(arg); ok {
+	if dir, path, ok := a.Shell.DiskSide(arg); ok {
 		return dir, path, nil
 	}
-	return a.DataDirectory(arg), "/", nil
+	return a.Shell.DataDirectory(arg), "/", nil
 }

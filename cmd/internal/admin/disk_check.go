@@ -80,7 +80,7 @@ func runDiskCheck(a *cli.App, cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "this command always checks the whole data directory '%s': omit the suffix ':%s'", name, path)
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	env := locationflags.Env(a, cmd)
@@ -90,7 +90,7 @@ func runDiskCheck(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 	defer dir.Close()
 	if cmd.Flags().Changed("maxbuffer") {
-		dir.AssumeMaxBuffer(a.MaxValue(ctx))
+		dir.AssumeMaxBuffer(a.Sessions.MaxValue(ctx))
 	}
 
 	report, err := dir.Check(ctx)
@@ -98,7 +98,7 @@ func runDiskCheck(a *cli.App, cmd *cobra.Command, args []string) error {
 		return env.DataDirFailure(name, err)
 	}
 
-	if err := a.Print(diskReportView(a, report)); err != nil || report.Healthy() {
+	if err := a.IO.Print(diskReportView(a, report)); err != nil || report.Healthy() {
 		return err
 	}
 	return cli.Exit(exit.No)

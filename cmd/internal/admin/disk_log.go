@@ -87,7 +87,7 @@ func (f *diskLogFlags) run(a *cli.App, cmd *cobra.Command, args []string) error 
 		return err
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	env := locationflags.Env(a, cmd)
@@ -98,7 +98,7 @@ func (f *diskLogFlags) run(a *cli.App, cmd *cobra.Command, args []string) error 
 	defer dir.Close()
 
 	if !cmd.Flags().Changed("fold") {
-		f.fold = a.Terminal && a.Output == "text" && !f.summary
+		f.fold = a.IO.Terminal && a.IO.Output == "text" && !f.summary
 	}
 
 	var damage damageList
@@ -122,14 +122,14 @@ func (f *diskLogFlags) run(a *cli.App, cmd *cobra.Command, args []string) error 
 
 func (f *diskLogFlags) print(a *cli.App, changes iter.Seq2[*datadir.Change, error]) error {
 	if !f.summary {
-		return a.Print(changesView(a, changes))
+		return a.IO.Print(changesView(a, changes))
 	}
 
 	summary, err := datadir.Summarize(changes, pattern.Root(f.glob))
 	if err != nil {
 		return err
 	}
-	return a.Print(summaryView(summary))
+	return a.IO.Print(summaryView(summary))
 }
 
 // maxDeletionsShown limits the notices about recursive deletes, since some applications delete subtrees
@@ -139,7 +139,7 @@ const maxDeletionsShown = 3
 // stripChroot makes a path from the data files relative to the chroot of the selected ensemble. A path
 // outside the chroot is returned unchanged.
 func stripChroot(ctx context.Context, a *cli.App, path string) string {
-	t, err := a.Target(ctx)
+	t, err := a.Sessions.Target(ctx)
 	// An error is harmless, because reading the files needs no ensemble.
 	if err != nil || t.Chroot == "" || !zpath.Within(path, t.Chroot) {
 		return path
@@ -156,13 +156,13 @@ func printListingNotices(ctx context.Context, a *cli.App, l *datadir.Listing, di
 			if err != nil {
 				return err
 			}
-			a.Notice(fmt.Sprintf("%v; %s", d, a.Addressed(bringBack.With("disk:"+dir+":"+d.Path, stripChroot(ctx, a, d.Path), d.Before()))))
+			a.IO.Notice(fmt.Sprintf("%v; %s", d, a.IO.Addressed(bringBack.With("disk:"+dir+":"+d.Path, stripChroot(ctx, a, d.Path), d.Before()))))
 		}
 	}
 
 	span, mayBeIncomplete, err := l.Coverage(ctx)
-	if err == nil && (mayBeIncomplete || a.Terminal) {
-		a.Notice(span.String())
+	if err == nil && (mayBeIncomplete || a.IO.Terminal) {
+		a.IO.Notice(span.String())
 	}
 	return err
 }
@@ -176,8 +176,8 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 
 	f.glob = filter.Path
 	if len(args) == 2 {
-		filter.Path = a.Path(args[1])
-		f.glob = a.Pattern(args[1])
+		filter.Path = a.Shell.Path(args[1])
+		f.glob = a.Shell.Pattern(args[1])
 	}
 	if err := ops.CheckPath(filter.Path); err != nil {
 		return "", filter, &cli.Failure{Op: cli.CommandName(cmd), Path: filter.Path, Err: err}
@@ -238,14 +238,14 @@ func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq
 func (d *damageList) report(a *cli.App, env *location.Env, name string) error {
 	for _, bad := range d.entries {
 		if bad.MayHideTxns() {
-			a.ShowProblem(a.Explain(env.DataDirFailure(name, bad)))
+			a.Reporter.ShowProblem(a.Reporter.Explain(env.DataDirFailure(name, bad)))
 		} else {
-			a.Notice(bad.Error())
+			a.IO.Notice(bad.Error())
 		}
 	}
 
 	if len(d.entries) >= maxDamageShown {
-		a.Notice(checkAllFiles.With(hints.File(name)))
+		a.IO.Notice(checkAllFiles.With(hints.File(name)))
 	}
 
 	if d.mayHideChanges {

@@ -35,7 +35,7 @@ type loggedChange struct {
 }
 
 func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.View {
-	if display.IsStructured(a.Output) {
+	if display.IsStructured(a.IO.Output) {
 		return render.Stream[loggedChange]{Events: func(yield func(loggedChange, error) bool) {
 			for c, err := range changes {
 				var line loggedChange
@@ -54,9 +54,9 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 	// Show absolute times, because a relative time cannot be passed to --at. Terminals get local time, and
 	// pipes get UTC.
 	formatTime := func(ms int64) any { return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z") }
-	width, _ := a.Window()
-	narrow := width > 0 && width < allColumnsWidth && a.Output == "text"
-	if a.Terminal {
+	width, _ := a.IO.Window()
+	narrow := width > 0 && width < allColumnsWidth && a.IO.Output == "text"
+	if a.IO.Terminal {
 		layout := time.DateTime + ".000"
 		if narrow {
 			layout = time.DateTime

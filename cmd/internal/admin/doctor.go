@@ -88,9 +88,9 @@ func (f *doctorFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "--whatif must have the form lose=SERVER, got %q", f.whatIf)
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
-	cfg, err := a.DialConfig(ctx, 0)
+	cfg, err := a.Sessions.DialConfig(ctx, 0)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (f *doctorFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return &cli.Failure{Err: err, Hint: "--timeout expired, so the state of the ensemble is unknown"}
 	}
 	if ctx.Err() != nil {
-		a.ErrorWarning("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
+		a.IO.ErrorWarning("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
 	}
 
 	if lose != "" {
@@ -112,7 +112,7 @@ func (f *doctorFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 
 	o := doctor.Options{Root: "/", Deep: f.deep, MaxBuffer: cfg.MaxBuffer, Known: known, InLine: recipes.InLine}
 	if len(args) == 1 {
-		o.Root = a.Path(args[0])
+		o.Root = a.Shell.Path(args[0])
 	}
 	return runDoctor(a, cmd, servers, o, f.sources)
 }
@@ -125,7 +125,7 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 	}
 
 	connected := false
-	err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	err := a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		connected = true
 		report, err := doctor.Examine(ctx, conn, servers, o)
 		if report == nil {

@@ -37,7 +37,7 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
 	for i := range r.Findings {
-		r.Findings[i].Advice = a.Addressed(r.Findings[i].Advice)
+		r.Findings[i].Advice = a.IO.Addressed(r.Findings[i].Advice)
 	}
 
 	for _, f := range r.Findings {
@@ -70,14 +70,14 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 		return printWithNotes(a, render.Parts{Value: r, Views: views}, notes)
 	}
 
-	if err := a.Print(render.Listed[doctor.Finding]{Value: r, Table: table}); err != nil {
+	if err := a.IO.Print(render.Listed[doctor.Finding]{Value: r, Table: table}); err != nil {
 		return err
 	}
 	if len(rows) == 0 && complete {
 		notes = append(notes, fmt.Sprintf("nothing found in %d znodes", r.Znodes))
 	}
 	for _, note := range notes {
-		a.Notice(note)
+		a.IO.Notice(note)
 	}
 	return nil
 }
@@ -166,8 +166,8 @@ func explainRule(a *cli.App, cmd *cobra.Command, id string) error {
 		Advice    string `json:"advice"`
 		Deep      bool   `json:"deep"`
 	}
-	e := explained{r.ID, r.Severity.String(), r.Looks, r.Threshold(), r.Source, a.Addressed(r.Advice), r.Deep}
-	return a.Print(render.Record{
+	e := explained{r.ID, r.Severity.String(), r.Looks, r.Threshold(), r.Source, a.IO.Addressed(r.Advice), r.Deep}
+	return a.IO.Print(render.Record{
 		Value: e,
 		Fields: []render.Field{
 			{Name: "rule", Value: e.Rule}, {Name: "severity", Value: e.Severity}, {Name: "looks at", Value: e.Looks}, {Name: "fires when", Value: e.Threshold},

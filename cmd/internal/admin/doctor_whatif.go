@@ -39,9 +39,9 @@ func runWhatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose str
 		err = printWithNotes(a, render.Parts{Value: l, Views: views}, notes)
 	} else {
 		for _, note := range notes {
-			a.Notice(note)
+			a.IO.Notice(note)
 		}
-		err = a.Print(render.Record{Value: l, Fields: fields})
+		err = a.IO.Print(render.Record{Value: l, Fields: fields})
 	}
 
 	if err != nil || l.Serves {

@@ -52,11 +52,11 @@ Exit codes:
 			s, v, err := checkEnsembleHealth(a, cmd, p, alone)
 			switch {
 			case err != nil:
-				return printUnknownHealth(a, a.Output, err)
-			case a.Output == monitoring.FormatNagios:
-				return monitoring.WriteNagiosStatus(a.Out, int(v.Level), nagiosSummary(s, v), nagiosPerfData(s))
-			case a.Output == monitoring.FormatPrometheus:
-				if _, err := io.WriteString(a.Out, verdictMetrics(ensembleLabel(a), v.Level)+serverMetrics(s)); err != nil {
+				return printUnknownHealth(a, a.IO.Output, err)
+			case a.IO.Output == monitoring.FormatNagios:
+				return monitoring.WriteNagiosStatus(a.IO.Out, int(v.Level), nagiosSummary(s, v), nagiosPerfData(s))
+			case a.IO.Output == monitoring.FormatPrometheus:
+				if _, err := io.WriteString(a.IO.Out, verdictMetrics(ensembleLabel(a), v.Level)+serverMetrics(s)); err != nil {
 					return err
 				}
 			default:
@@ -75,7 +75,7 @@ Exit codes:
 	p.register(cmd.Flags())
 	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the specified server is serving and can commit, for example in a readiness probe")
 	spec.OptionalWaitVar(cmd, new(time.Duration))
-	token.OnRejected(cmd, func(err error) error { return printUnknownHealth(a, a.ParsedLine().Value("output"), err) })
+	token.OnRejected(cmd, func(err error) error { return printUnknownHealth(a, a.Line.Parsed().Value("output"), err) })
 
 	return cmd
 }
@@ -84,10 +84,10 @@ Exit codes:
 func printUnknownHealth(a *cli.App, format string, err error) error {
 	switch format {
 	case monitoring.FormatNagios:
-		return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
+		return monitoring.WriteNagiosUnknown(a.IO.Out, a.Reporter.Explain(err).Reason)
 	case monitoring.FormatPrometheus:
 		// A print error is ignored, because err is more useful.
-		_, _ = io.WriteString(a.Out, verdictMetrics(ensembleLabel(a), health.Unknown))
+		_, _ = io.WriteString(a.IO.Out, verdictMetrics(ensembleLabel(a), health.Unknown))
 	}
 	return err
 }
@@ -96,7 +96,7 @@ func printUnknownHealth(a *cli.App, format string, err error) error {
 // sampling until the ensemble is healthy or the wait expires.
 func checkEnsembleHealth(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health.Picture, health.Verdict, error) {
 	ctx := cmd.Context()
-	ensemble, err := a.DialConfig(ctx, 0)
+	ensemble, err := a.Sessions.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, health.Verdict{}, err
 	}
@@ -110,7 +110,7 @@ func checkEnsembleHealth(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bo
 	m := health.NewMonitor(cfg)
 	defer m.Close()
 
-	defer waitreason.Show(a.Err, a.Quiet || spec.WaitOf(cmd).Limit == 0, waitreason.Text("waiting for the servers to become healthy"))()
+	defer waitreason.Show(a.IO.Err, a.IO.Quiet || spec.WaitOf(cmd).Limit == 0, waitreason.Text("waiting for the servers to become healthy"))()
 	s, v := m.Await(ctx, spec.WaitOf(cmd).Limit)
 	return s.Picture(), v, ctx.Err()
 }

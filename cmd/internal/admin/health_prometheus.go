@@ -43,12 +43,12 @@ func verdictMetrics(ensemble string, level health.Level) string {
 // ensembleLabel returns the name by which the user selected the ensemble. It does not resolve the name, so
 // that a check with an invalid flag or a missing context keeps its label.
 func ensembleLabel(a *cli.App) string {
-	chosen, _ := a.ChosenEnsemble() // the check reports this error
+	chosen, _ := a.Sessions.ChosenEnsemble() // the check reports this error
 	label := cmp.Or(chosen.Context, chosen.Cluster, chosen.Servers, "default")
 	if a.Line.Ensemble.Count() > 0 {
 		return label
 	}
-	line := a.ParsedLine() // cobra does not parse the flags after an invalid one
+	line := a.Line.Parsed() // cobra does not parse the flags after an invalid one
 	return cmp.Or(line.Value("context"), line.Value("cluster"), line.Value("servers"), label)
 }
 

@@ -19,7 +19,7 @@ import (
 
 // isTerminalText reports whether the output is text on a terminal. Such output starts with a summary sentence
 // and ends with the notes that otherwise go to stderr.
-func isTerminalText(a *cli.App) bool { return a.Terminal && display.IsText(a.Output) }
+func isTerminalText(a *cli.App) bool { return a.IO.Terminal && display.IsText(a.IO.Output) }
 
 // printWithNotes prints answer, followed by notes. The notes are part of the output for text on a terminal,
 // and go to stderr otherwise.
@@ -33,11 +33,11 @@ func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 		notes = nil
 	}
 
-	if err := a.Print(answer); err != nil {
+	if err := a.IO.Print(answer); err != nil {
 		return err
 	}
 	for _, note := range notes {
-		a.Notice(note)
+		a.IO.Notice(note)
 	}
 	return nil
 }
@@ -50,7 +50,7 @@ func formatSentence(a *cli.App, text string) string {
 // wrapParagraph wraps text to the terminal width and indents each line. A command stays on one line, so that it can
 // be pasted.
 func wrapParagraph(a *cli.App, indent, text string) string {
-	columns, _ := a.Window()
+	columns, _ := a.IO.Window()
 	wrapped := hints.Wrap(render.Escape(text), columns-len(indent), render.Width)
 	return indent + strings.ReplaceAll(wrapped, " \n", "\n"+indent)
 }
@@ -77,7 +77,7 @@ func showHealth(a *cli.App, p *health.Picture, v health.Verdict, sources sourceF
 			if p.Unasked() > 0 {
 				suggested.discover = true
 			}
-			notes = append(notes, a.Addressed(findCauses.With(suggested.args())))
+			notes = append(notes, a.IO.Addressed(findCauses.With(suggested.args())))
 		}
 	}
 	return printWithNotes(a, render.Parts{Value: newHealthJSON(p, v), Views: views}, notes)

@@ -70,11 +70,11 @@ func reconfigCommand(a *cli.App, cmd *cobra.Command, add func(change *members.Ch
 
 // reconfigure applies a membership change and prints the new members.
 func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags reconfigFlags) error {
-	sessions := a.Keep(cmd.Context(), false)
-	change.OnMessage = a.Notice
+	sessions := a.Sessions.Keep(cmd.Context(), false)
+	change.OnMessage = a.IO.Notice
 	change.Redial = func(ctx context.Context) (*ops.Conn, error) { return sessions.OpenWith(ctx, withoutChroot) }
 
-	return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
+	return a.Sessions.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 		if !flags.force {
 			m, err := newEnsembleMonitor(ctx, a, flags.sources)
 			if err != nil {
@@ -88,7 +88,7 @@ func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags r
 		if err != nil {
 			return reconfigFailure(cmd, err)
 		}
-		return a.Print(membersView(now))
+		return a.IO.Print(membersView(now))
 	})
 }
 

@@ -50,7 +50,7 @@ In the zooctl shell, reconfig with -add, -remove, -members or -file runs this co
 				return err
 			}
 
-			return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 				// This session may be on a server that has not applied the change yet.
 				if err := conn.Sync(ctx, "/"); err != nil {
 					return err
@@ -60,7 +60,7 @@ In the zooctl shell, reconfig with -add, -remove, -members or -file runs this co
 				if err != nil {
 					return err
 				}
-				return a.Print(display.Stat(configPath, stat))
+				return a.IO.Print(display.Stat(configPath, stat))
 			})
 		},
 	}

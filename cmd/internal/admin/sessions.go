@@ -53,7 +53,7 @@ znode then makes the command fail, unless the znode is outside the chroot.`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Word.Optional(), spec.IfEmpty("no other session")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			ctx, cancel := a.WithTimeout(cmd.Context())
+			ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 			defer cancel()
 
 			all, scanErr, err := findSessions(ctx, a, p)
@@ -63,7 +63,7 @@ znode then makes the command fail, unless the znode is outside the chroot.`,
 			}
 
 			if len(args) == 0 || args[0] == "ls" || args[0] == "list" { // accepted for consistency with 'context ls'
-				return cmp.Or(a.Print(render.Table[sessionJSON]{Rows: render.Rows(all), Columns: sessionColumns}), scanErr)
+				return cmp.Or(a.IO.Print(render.Table[sessionJSON]{Rows: render.Rows(all), Columns: sessionColumns}), scanErr)
 			}
 
 			id, err := parseSession(cmd, args[0])
@@ -74,7 +74,7 @@ znode then makes the command fail, unless the znode is outside the chroot.`,
 			if i < 0 {
 				return noSessionError(cmd, id)
 			}
-			return cmp.Or(a.Print(sessionPathsView(all[i])), scanErr)
+			return cmp.Or(a.IO.Print(sessionPathsView(all[i])), scanErr)
 		},
 	}
 
@@ -101,14 +101,14 @@ func parseSession(cmd *cobra.Command, s string) (int64, error) {
 // servers did not provide. scanErr is non-nil if some znodes could not be read during the search for
 // ephemeral znodes. The list is still usable in that case.
 func findSessions(ctx context.Context, a *cli.App, p sourceFlags) (all []sessionJSON, scanErr, err error) {
-	cfg, err := a.DialConfig(ctx, 0)
+	cfg, err := a.Sessions.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	list, err := sessions.Find(ctx, p.healthConfig(cfg))
 	for _, note := range list.Notes {
-		a.Notice(note)
+		a.IO.Notice(note)
 	}
 
 	for _, s := range list.Sessions {

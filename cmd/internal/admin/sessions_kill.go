@@ -40,11 +40,11 @@ does not support this operation, so zooctl tells you which client to stop instea
 				}
 			}
 
-			ctx, cancel := a.WithTimeout(cmd.Context())
+			ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 			defer cancel()
 			c, err := embeddedCluster(ctx, a)
 			if err != nil {
-				return a.ClusterError(ctx, cmd, "", err)
+				return cli.ClusterError(ctx, cmd, "", err)
 			}
 
 			for _, id := range ids {
@@ -55,11 +55,11 @@ does not support this operation, so zooctl tells you which client to stop instea
 				case errors.Is(err, localcluster.ErrNoSession):
 					return noSessionError(cmd, id)
 				case err != nil:
-					return a.ClusterError(ctx, cmd, formatSessionID(id), err)
+					return cli.ClusterError(ctx, cmd, formatSessionID(id), err)
 				}
 			}
 
-			return a.Print(render.Silent{Value: args})
+			return a.IO.Print(render.Silent{Value: args})
 		},
 	}
 }
@@ -69,7 +69,7 @@ does not support this operation, so zooctl tells you which client to stop instea
 func embeddedCluster(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
 	c := a.Shell.Demo
 	if c == nil || a.Line.Ensemble.Count() > 0 {
-		cfg, err := a.DialConfig(ctx, 0)
+		cfg, err := a.Sessions.DialConfig(ctx, 0)
 		if err != nil {
 			return nil, err
 		}

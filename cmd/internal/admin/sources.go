@@ -68,7 +68,7 @@ func (f *sourceFlags) healthConfig(cfg ops.Config) health.Config {
 
 // newEnsembleMonitor returns a health.Monitor for the selected ensemble.
 func newEnsembleMonitor(ctx context.Context, a *cli.App, p sourceFlags) (*health.Monitor, error) {
-	cfg, err := a.DialConfig(ctx, 0)
+	cfg, err := a.Sessions.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -78,17 +78,17 @@ func (f *topFlags) run(a *cli.App, cmd *cobra.Command) error {
 	}
 
 	every := time.Duration(f.interval)
-	if !a.Terminal || !a.CanPrompt() || a.Output != "text" || f.count > 0 || a.Shell.Getenv("TERM") == "dumb" {
-		return a.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, f.count), Columns: loadColumns(a.Terminal)})
+	if !a.IO.Terminal || !a.IO.CanPrompt || a.IO.Output != "text" || f.count > 0 || a.Shell.Getenv("TERM") == "dumb" {
+		return a.IO.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, f.count), Columns: loadColumns(a.IO.Terminal)})
 	}
 
 	if trace, _ := cmd.Flags().GetBool("trace"); trace {
 		return cli.UsageErrorf(cmd, "--trace cannot be used with the full-screen display; add -n to print lines instead")
 	}
-	defer a.HoldNotices()()
-	terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
+	defer a.Shell.HoldNotices()()
+	terminal := screen.Terminal{In: a.IO.In, Out: a.IO.Out, Environ: os.Environ()}
 	return screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
-		return newTopPage(w, m, a.PromptState().Name, every, timeout)
+		return newTopPage(w, m, a.Sessions.PromptState().Name, every, timeout)
 	})
 }
 
@@ -98,7 +98,7 @@ func resolveSampleTimeout(cmd *cobra.Command, a *cli.App) (time.Duration, error)
 	if !cmd.Flags().Changed("connect-timeout") {
 		return sampleTimeout, nil
 	}
-	cfg, err := a.DialConfig(cmd.Context(), 0)
+	cfg, err := a.Sessions.DialConfig(cmd.Context(), 0)
 	return cfg.ConnectTimeout, err
 }
 
@@ -117,7 +117,7 @@ func streamLoads(ctx context.Context, a *cli.App, m *health.Monitor, every, time
 			s := m.Glance(ctx, health.Detail{}, timeout).Picture()
 			for _, note := range missingDataNotes(s) {
 				if !reported[note] {
-					a.Notice(note)
+					a.IO.Notice(note)
 				}
 				reported[note] = true
 			}

@@ -17,7 +17,7 @@ import (
 // been accidental.
 func (p *page) deleteSelected() {
 	path := p.selected
-	p.confirmIf(p.keyInWord && p.app.Yes, "Delete "+path+" and all below it?", func() {
+	p.confirmIf(p.keyInWord && p.app.Settings.Yes, "Delete "+path+" and all below it?", func() {
 		p.runIn(path, "rm", "-r", path) // the current znode is never a pattern, even if it has vanished
 	})
 }
@@ -26,7 +26,7 @@ func (p *page) deleteSelected() {
 // that was typed into the browser by mistake. See stray_typing.go.
 func (p *page) mayBeAccidental(lines ...string) bool {
 	isMeant := func(line string) bool { return !mayBeStrayTyping(line) }
-	return p.keyInWord || (!p.app.Yes && !slices.ContainsFunc(lines, isMeant))
+	return p.keyInWord || (!p.app.Settings.Yes && !slices.ContainsFunc(lines, isMeant))
 }
 
 // promptCopy asks for a destination, in any form that cp accepts, and copies the selected subtree there. A
@@ -82,7 +82,7 @@ func (p *page) create(parent, name, value string) {
 // undo reverts the last journaled command. The confirmation shows that command, because it may have been run
 // from another terminal.
 func (p *page) undo() {
-	last, err := p.app.Journal().Last(p.app.Line.Target.String())
+	last, err := p.app.Mutations.Journal().Last(p.app.Sessions.Resolved.String())
 	if err != nil {
 		p.addMessage(err.Error())
 		return
@@ -104,8 +104,8 @@ func (p *page) edit() {
 		p.window.Lend(func(ctx context.Context) {
 			app := p.foregroundApp
 			if app.Run(ctx, []string{"edit", path}) != 0 {
-				fmt.Fprint(app.Err, "Press Enter to go back to the tree. ")
-				_, _ = input.ReadLine(ctx, app.In) // continue on EOF or error too
+				fmt.Fprint(app.IO.Err, "Press Enter to go back to the tree. ")
+				_, _ = input.ReadLine(ctx, app.IO.In) // continue on EOF or error too
 			}
 		}, func() {
 			p.typedWord = ""

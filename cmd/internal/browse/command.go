@@ -45,20 +45,20 @@ confirmations require Tab and then y.`,
 
 // runBrowse shows the full-screen browser until the user quits.
 func runBrowse(a *cli.App, cmd *cobra.Command, args []string) error {
-	if !a.CanPrompt() || !a.Terminal {
-		return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this command needs a terminal", Hint: printTree.With(a.Paths(args)[0])}}
+	if !a.IO.CanPrompt || !a.IO.Terminal {
+		return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this command needs a terminal", Hint: printTree.With(a.Shell.Paths(args)[0])}}
 	}
 	if trace, _ := cmd.Flags().GetBool("trace"); trace {
 		return cli.UsageErrorf(cmd, "--trace cannot be used with browse: its output would overwrite the screen")
 	}
 	if a.Shell.Getenv("TERM") == "dumb" {
-		return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this terminal cannot move the cursor (TERM=dumb)", Hint: printTree.With(a.Paths(args)[0])}}
+		return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this terminal cannot move the cursor (TERM=dumb)", Hint: printTree.With(a.Shell.Paths(args)[0])}}
 	}
 
-	at := a.Paths(args)[0]
+	at := a.Shell.Paths(args)[0]
 	var stat ops.Stat
 	// Report connection errors and missing znodes before entering full-screen mode.
-	err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
+	err := a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
 		stat, err = conn.Stat(ctx, at)
 		return err
 	})
@@ -66,17 +66,17 @@ func runBrowse(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	if err := a.CheckEnsembleConflict(); err != nil {
+	if err := a.Sessions.CheckEnsembleConflict(); err != nil {
 		return err
 	}
-	defer a.KeepEnsemble()()
-	defer a.HoldNotices()()
+	defer a.Sessions.KeepEnsemble()()
+	defer a.Shell.HoldNotices()()
 	dir, interactive := a.Shell.Dir, a.Shell.Interactive
 	defer func() { a.Shell.Dir, a.Shell.Interactive = dir, interactive }()
 	a.Shell.Interactive = true
 
 	var lateOutput bytes.Buffer
-	terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
+	terminal := screen.Terminal{In: a.IO.In, Out: a.IO.Out, Environ: os.Environ()}
 	err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
 		p := newPage(a, w, at, &lateOutput)
 		if stat.NumChildren > 0 && at != "/" {
@@ -84,6 +84,6 @@ func runBrowse(a *cli.App, cmd *cobra.Command, args []string) error {
 		}
 		return p
 	})
-	_, _ = lateOutput.WriteTo(a.Err) // stderr may be closed
+	_, _ = lateOutput.WriteTo(a.IO.Err) // stderr may be closed
 	return err
 }

@@ -43,7 +43,7 @@ type page struct {
 }
 
 func newPage(a *cli.App, w *screen.Window, at string, lateOutput *bytes.Buffer) *page {
-	p := &page{foregroundApp: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newBranch("/"), selected: at, outputAfterClose: lateOutput}
+	p := &page{foregroundApp: a.Clone(), window: w, state: a.Sessions.PromptState(), root: newBranch("/"), selected: at, outputAfterClose: lateOutput}
 	p.app = a.Nested(cli.Streams{In: cli.NoInput, Out: io.Discard, Err: &commandIO{page: p}})
 	p.watchChildren(p.root)
 	p.reveal(at)

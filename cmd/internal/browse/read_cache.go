@@ -48,7 +48,7 @@ func (p *page) scheduleRefresh() {
 	p.window.Do(func(ctx context.Context) func() {
 		await.Sleep(ctx, refreshInterval)
 		// PromptState may read the context file, so keep it off the UI goroutine.
-		state := p.app.Nested(p.app.Streams()).PromptState()
+		state := p.app.Clone().Sessions.PromptState()
 		return func() {
 			p.state = state
 			p.startRead()
@@ -107,7 +107,7 @@ func (p *page) startRead() {
 // readAll fetches the Stat of each path, and the selected znode's data and ACL unless old is still current.
 // It runs in the background.
 func (p *page) readAll(ctx context.Context, paths []string, selected string, old znodeValue) ([]ops.Found, znodeValue, error) {
-	conn, err := p.app.Conn(ctx)
+	conn, err := p.app.Sessions.Conn(ctx)
 	if err != nil {
 		return nil, old, err
 	}
@@ -160,7 +160,7 @@ func isZnodeError(err error) bool {
 func (p *page) watchChildren(d *branch) {
 	p.window.Do(func(ctx context.Context) func() {
 		var list children.List
-		conn, err := p.app.Conn(ctx)
+		conn, err := p.app.Sessions.Conn(ctx)
 		if err == nil {
 			list, err = children.Watch(ctx, conn, d.path)
 		}
@@ -223,7 +223,7 @@ func (p *page) lookUpOwner() {
 
 	p.cache.clientsRequestedAt = time.Now()
 	p.window.Do(func(ctx context.Context) func() {
-		conn, err := p.app.Conn(ctx)
+		conn, err := p.app.Sessions.Conn(ctx)
 		if err != nil {
 			return nil
 		}

@@ -90,7 +90,7 @@ func (p *page) exists(ctx context.Context, text string) bool {
 	if ops.CheckPath(text) != nil {
 		return false
 	}
-	conn, err := p.app.Conn(ctx)
+	conn, err := p.app.Sessions.Conn(ctx)
 	if err != nil {
 		return false
 	}
@@ -101,7 +101,7 @@ func (p *page) exists(ctx context.Context, text string) bool {
 
 // scan calls f for each znode until f returns false. It skips the descendants of unreadable znodes.
 func (p *page) scan(ctx context.Context, f func(path string) bool) error {
-	conn, err := p.app.Conn(ctx)
+	conn, err := p.app.Sessions.Conn(ctx)
 	if err != nil {
 		return err
 	}

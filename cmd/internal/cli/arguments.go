@@ -13,8 +13,27 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
-// atPrompt reports whether the command was entered interactively, in a shell or in browse.
-func (a *App) atPrompt() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
+// argumentChecker resolves and validates the arguments of a command before the command runs.
+type argumentChecker struct {
+	shell    *ShellState
+	settings *Settings
+	line     *Invocation
+	io       *IO
+	sessions *Sessions
+
+	inContext func(name string) *Sessions // for arguments with a CONTEXT: prefix
+}
+
+func (a *App) newArgumentChecker() *argumentChecker {
+	return &argumentChecker{
+		shell:     a.Shell,
+		settings:  &a.Settings,
+		line:      &a.Line,
+		io:        &a.IO,
+		sessions:  &a.Sessions,
+		inContext: func(name string) *Sessions { return &a.InContext(name).Sessions },
+	}
+}
 
 // argumentResolver rewrites a command's arguments according to their declared kinds.
 type argumentResolver struct {
@@ -26,12 +45,12 @@ type argumentResolver struct {
 // resolveArguments rewrites the paths among the arguments and flags of cmd in place, so that commands need not
 // interpret what the user typed. The declared kind of each argument says whether it is a znode, a local file or a
 // location. For example, the znode argument prod:/app becomes /app, and selects the context prod as --context would.
-func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
+func (c *argumentChecker) resolveArguments(cmd *cobra.Command) (err error) {
 	l := argumentResolver{Reader: argument.Reader{
-		Getenv:    a.Shell.Getenv,
-		Dir:       a.Shell.Dir,
-		AfterCd:   a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
-		AtPrompt:  a.atPrompt(),
+		Getenv:    c.shell.Getenv,
+		Dir:       c.shell.Dir,
+		AfterCd:   c.shell.Dir != "/" || c.shell.PreviousDir != "",
+		AtPrompt:  c.shell.AtPrompt(),
 		OnlyReads: spec.OnlyReads(cmd),
 		KeepSlash: cmd.Flags().Changed("sequential"),
 	}}
@@ -56,16 +75,16 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		}
 	})
 
-	for i, identity := range a.auth {
-		a.auth[i] = userdir.ExpandReference(a.Shell.Getenv, identity)
+	for i, identity := range c.settings.auth {
+		c.settings.auth[i] = userdir.ExpandReference(c.shell.Getenv, identity)
 	}
-	a.tls.Password = userdir.ExpandReference(a.Shell.Getenv, a.tls.Password)
-	a.tls.CAPassword = userdir.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
+	c.settings.tls.Password = userdir.ExpandReference(c.shell.Getenv, c.settings.tls.Password)
+	c.settings.tls.CAPassword = userdir.ExpandReference(c.shell.Getenv, c.settings.tls.CAPassword)
 
-	if err := cmp.Or(err, a.checkRelativePaths(cmd, args)); err != nil {
+	if err := cmp.Or(err, c.checkRelativePaths(cmd, args)); err != nil {
 		return err
 	}
-	return l.chooseEnsemble(cmd, a.Line.Ensemble)
+	return l.chooseEnsemble(cmd, c.line.Ensemble)
 }
 
 // rejectDashAsOutput rejects "-" as an output file or directory. The user would expect output on stdout and get none.
@@ -138,17 +157,4 @@ func (r *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) e
 		return UsageErrorf(cmd, "this command works on one ensemble, but '%[1]s:' conflicts with another path or flag: put '%[1]s:' before every path, and omit flags that select an ensemble; if the prefix is part of a znode name, use an absolute path", name)
 	}
 	return cmd.Flags().Set("context", on.Context)
-}
-
-// LocalPath expands a leading "~" in a file name to the home directory.
-func (a *App) LocalPath(name string) string { return userdir.Expand(a.Shell.Getenv, name) }
-
-// DiskSide splits a location of the form disk:DIR[:/PATH]. It reports false for any other argument.
-func (a *App) DiskSide(arg string) (dir, path string, ok bool) {
-	return argument.Reader{Getenv: a.Shell.Getenv}.SplitDiskLocation(arg)
-}
-
-// DataDirectory applies LocalPath to DIR, or to both of DATADIR,DATALOGDIR.
-func (a *App) DataDirectory(name string) string {
-	return argument.Reader{Getenv: a.Shell.Getenv}.DataDirectory(name)
 }

@@ -29,42 +29,42 @@ func (w *WaitFlag) Flag(cmd *cobra.Command) {
 // withExitCleanup returns cmd's context, configured to limit the time that recipes spend deleting their
 // ephemeral znodes after the -w limit expires or a signal arrives. The limit lets the process exit promptly.
 // It does not apply in a shell, where the process keeps running.
-func (a *App) withExitCleanup(cmd *cobra.Command) context.Context {
+func (s *Sessions) withExitCleanup(cmd *cobra.Command) context.Context {
 	ctx := cmd.Context()
-	if !session.IsOneShot(Disposable(ctx, a)) { // the process outlives the command
+	if !session.IsOneShot(s.Disposable(ctx)) { // the process outlives the command
 		return cleanup.WithExit(ctx, nil)
 	}
 	exit := &cleanup.Exit{
 		Interrupted: ctx.Done(),
 		OnAbandon: func(path string, sessionTimeout time.Duration) {
-			a.ErrorNotice(fmt.Sprintf("no server answers, so this process's znode under %s may remain until its session expires (session timeout %v)", path, sessionTimeout))
+			s.io.ErrorNotice(fmt.Sprintf("no server answers, so this process's znode under %s may remain until its session expires (session timeout %v)", path, sessionTimeout))
 		},
 	}
 	if wait := spec.WaitOf(cmd); wait.Given {
-		exit.Deadline = a.Line.startedAt.Add(wait.Limit)
+		exit.Deadline = s.line.startedAt.Add(wait.Limit)
 	}
 	return cleanup.WithExit(ctx, exit)
 }
 
-// minWait is the minimum time that [App.WaitLeft] leaves after a slow connection, unless the user asked for
+// minWait is the minimum time that [Invocation.WaitLeft] leaves after a slow connection, unless the user asked for
 // less.
 const minWait = time.Second
 
 // WaitLeft returns wait minus the time since the command started, but leaves enough for one attempt after a
 // slow connection. It returns 0 if wait is 0.
-func (a *App) WaitLeft(wait time.Duration) time.Duration {
-	return max(wait-time.Since(a.Line.startedAt), min(wait, minWait))
+func (in *Invocation) WaitLeft(wait time.Duration) time.Duration {
+	return max(wait-time.Since(in.startedAt), min(wait, minWait))
 }
 
-// Await runs f on sessions from [App.Keep] until the -w limit expires. f should wait on path until its
+// Await runs f on sessions from [Sessions.Keep] until the -w limit expires. f should wait on path until its
 // context is done. If try is set (-w 0), f should instead make one attempt and return recipes.ErrBusy rather
 // than wait. timeoutText is the error message for a timeout.
-func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
+func (s *Sessions) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
 	reason := errtext.New(recipes.ErrWaitTimeout, "%s", timeoutText)
 	try := w.Time == 0 && cmd.Flags().Changed("wait")
 
 	connected := true
-	sessions := a.Keep(cmd.Context(), false)
+	sessions := s.Keep(cmd.Context(), false)
 	sessions.FailAfterDataLoss = true
 	err := sessions.RunFor(cmd.Context(), time.Duration(w.Time), reason, func(ctx context.Context, conn *ops.Conn) error {
 		defer func() { connected = conn.Connected() }()
@@ -94,14 +94,14 @@ func TimeoutCause(ctx context.Context, err error) error {
 
 // StartGuard starts a watchdog process that closes the session if zooctl is killed, so that waiters proceed
 // immediately instead of after the session timeout.
-func (a *App) StartGuard(conn *ops.Conn) {
-	if !a.Shell.InShell { // the threads that the runner reserves are enough for only one processor
+func (p *Processes) StartGuard(conn *ops.Conn) {
+	if !p.shell.InShell { // the threads that the runner reserves are enough for only one processor
 		subprocess.UseOneProcessor()
 	}
-	if a.Line.Running.options.NoGuard {
+	if p.options.NoGuard {
 		return
 	}
 	if err := runner.Guard(conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
-		a.Notice(fmt.Sprintf("no watchdog: if zooctl is killed, its ephemeral znodes remain until the session expires: %v", err))
+		p.io.Notice(fmt.Sprintf("no watchdog: if zooctl is killed, its ephemeral znodes remain until the session expires: %v", err))
 	}
 }

@@ -32,7 +32,7 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// ManyPaths makes [App.CompletePaths] complete any number of arguments.
+// ManyPaths makes [App.RunsCommand] accept any number of paths.
 const ManyPaths = 1 << 20
 
 // completionTimeout limits how long Tab completion waits for the servers.
@@ -41,60 +41,67 @@ const completionTimeout = 2 * time.Second
 // completionLimit is the maximum number of znodes suggested at once.
 const completionLimit = 500
 
-// CompletePaths returns a completion function that completes the first n arguments as znode paths.
-func (a *App) CompletePaths(n int) cobra.CompletionFunc {
+// Completer suggests the next word of a command line. It is a client of an [App], because it parses the incomplete
+// line and reads znodes just as the command would.
+type Completer struct{ app *App }
+
+// NewCompleter returns a Completer that uses the settings, ensemble and current znode of a.
+func NewCompleter(a *App) *Completer { return &Completer{app: a} }
+
+// paths returns a completion function that completes the first n arguments as znode paths.
+func (c *Completer) paths(n int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		switch {
-		case a.Line.parsed.HasDoubleDash():
+		case c.app.Line.parsed.HasDoubleDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case len(args) >= n:
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return a.completePath(cmd, word)
+		return c.completePath(cmd, word)
 	}
 }
 
 // pathCompletionTimeout returns how long the completion of a path may wait for the servers.
-func (a *App) pathCompletionTimeout() time.Duration {
+func (c *Completer) pathCompletionTimeout() time.Duration {
 	switch {
-	case !a.Shell.Interactive:
+	case !c.app.Shell.Interactive:
 		return completionTimeout
-	case a.Line.Ensemble.Count() == 0 && a.PromptState().Disconnected:
+	case c.app.Line.Ensemble.Count() == 0 && c.app.Sessions.PromptState().Disconnected:
 		return completion.OutageTimeout
 	}
 	return completion.Timeout // zooctl's own shell completes in the background
 }
 
-func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
+func (c *Completer) completePath(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	const directive = cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
-	if err := a.resolveSettings(cmd); err != nil {
+	if err := c.app.resolveSettings(cmd); err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
 
-	ctx, cancel := context.WithTimeout(cmd.Context(), a.pathCompletionTimeout())
+	ctx, cancel := context.WithTimeout(cmd.Context(), c.pathCompletionTimeout())
 	defer cancel()
 	defer cmd.SetContext(cmd.Context())
 	cmd.SetContext(ctx) // for CompletePath
 
 	cut := strings.LastIndexByte(word, '/') + 1
 	typed, stem := word[:cut], word[cut:]
-	dir := a.Shell.Dir
+	dir := c.app.Shell.Dir
 	if trimmed := strings.TrimSuffix(typed, "/"); trimmed != "" {
-		dir = a.Path(trimmed)
+		dir = c.app.Shell.Path(trimmed)
 	} else if typed != "" {
 		dir = "/"
 	}
 
-	if a.Shell.CompletePath != nil && a.Shell.CompletePath(cmd, a, dir, typed, stem) {
+	if c.app.Shell.CompletePath != nil && c.app.Shell.CompletePath(cmd, c.app, dir, typed, stem) {
 		return nil, directive
 	}
 
-	conn, err := a.Conn(ctx)
+	conn, err := c.app.Sessions.Conn(ctx)
 	if err != nil {
 		children.ReportToCompletion(ctx, err)
 		return nil, cobra.ShellCompDirectiveError
 	}
-	known, pathOf, err := a.namesBelow(ctx, cmd, conn, dir)
+	known, pathOf, err := c.namesBelow(ctx, cmd, conn, dir)
 	if err != nil {
 		children.ReportToCompletion(ctx, err)
 		return nil, directive
@@ -107,7 +114,7 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 		names = names[:completionLimit]
 	}
 
-	for _, name := range a.addSlashToParents(ctx, cmd, conn, pathOf, stem, names) {
+	for _, name := range c.addSlashToParents(ctx, cmd, conn, pathOf, stem, names) {
 		if strings.ContainsFunc(name, unicode.IsControl) {
 			continue // control characters cannot be typed
 		}
@@ -132,17 +139,17 @@ func omittedSuggestions(common string, total int) string {
 
 // namesBelow returns the sorted names that can follow dir, which may have wildcards if cmd accepts them. pathOf
 // returns a znode with such a name.
-func (a *App) namesBelow(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir string) (names []string, pathOf func(name string) string, err error) {
+func (c *Completer) namesBelow(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir string) (names []string, pathOf func(name string) string, err error) {
 	if spec.Of(cmd).Takes(spec.Pattern) {
-		paths, err := sample.Children(ctx, conn, a.Pattern(dir))
+		paths, err := sample.Children(ctx, conn, c.app.Shell.Pattern(dir))
 		if err != nil || len(paths) > 0 {
 			names, pathOf = sample.Names(paths)
 			return names, pathOf, err
 		}
 	}
 
-	if !a.marksParents() {
-		ctx = session.CloseAfterRead(Disposable(ctx, a))
+	if !c.marksParents() {
+		ctx = session.CloseAfterRead(c.app.Sessions.Disposable(ctx))
 	}
 
 	names, _, err = conn.Children(ctx, dir)
@@ -152,17 +159,17 @@ func (a *App) namesBelow(ctx context.Context, cmd *cobra.Command, conn *ops.Conn
 }
 
 // marksParents reports whether a 'zooctl completion' script has asked for a slash after the names that have children.
-func (a *App) marksParents() bool { return a.Shell.Getenv("ZOOCTL_COMPLETE_PARENTS") != "" }
+func (c *Completer) marksParents() bool { return c.app.Shell.Getenv("ZOOCTL_COMPLETE_PARENTS") != "" }
 
 // addSlashToParents appends "/" to the names that have children, so that Tab can descend into them. It does so only
-// if [App.marksParents] is true.
+// if [Completer.marksParents] is true.
 //
 // Write commands reject a trailing slash, so for them only a unique match gets one, on the second Tab. The
 // first Tab offers both forms, which makes the shell insert the name without a trailing space.
-func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, pathOf func(name string) string, stem string, names []string) []string {
+func (c *Completer) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, pathOf func(name string) string, stem string, names []string) []string {
 	declared := spec.Of(cmd)
 	reads := declared.Access == spec.AccessRead && declared.Traits&(spec.Program|spec.ChangesFiles) == 0
-	if !a.marksParents() || (!reads && len(names) != 1) {
+	if !c.marksParents() || (!reads && len(names) != 1) {
 		return names
 	}
 
@@ -171,7 +178,7 @@ func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *o
 		paths[i] = pathOf(name)
 	}
 
-	found, _ := readChildCounts(Disposable(ctx, a), conn, paths) // on error, offer the plain names
+	found, _ := readChildCounts(c.app.Sessions.Disposable(ctx), conn, paths) // on error, offer the plain names
 	for i, f := range found {
 		switch {
 		case f.Stat.NumChildren == 0:
@@ -238,7 +245,7 @@ func CommonPrefix(texts ...string) string {
 }
 
 // CompleteClusters completes the first argument as the name of a local cluster.
-func (a *App) CompleteClusters(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+func CompleteClusters(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -259,17 +266,13 @@ func (a *App) CompleteClusters(cmd *cobra.Command, args []string, word string) (
 
 // Suggest completes the last word through cobra's completion command, which bash, zsh and fish use too. The
 // command's own flags come before global ones. It also reports whether the word may be a file name.
-func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggestion, file bool) {
+func (c *Completer) Suggest(ctx context.Context, words []string) (list []shell.Suggestion, file bool) {
 	var out bytes.Buffer
-	a.In = bytes.NewReader(nil)
-	a.Out = &out
-	a.Err = &bytes.Buffer{}
-	a.Terminal = false
-	a.Answerable = false
+	silent := c.app.Nested(Streams{In: bytes.NewReader(nil), Out: &out, Err: &bytes.Buffer{}})
 
 	words = withLaterWords(words, completion.LaterWords(ctx))
 	done, partial := words[:len(words)-1], words[len(words)-1]
-	cmd, flagPrefix, err := a.parsePartial(done, partial)
+	cmd, flagPrefix, err := NewCompleter(silent).parsePartial(done, partial)
 	if spec.Of(cmd).Namesake == unixcompat.Find {
 		for _, word := range unixcompat.FindKeywords(partial) {
 			list = append(list, shell.Suggestion{Text: word})
@@ -280,7 +283,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	}
 
 	// Cobra prints one suggestion per line, and then ":DIRECTIVE".
-	a.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
+	silent.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
 	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
 	last, err := strconv.Atoi(strings.TrimPrefix(lines[len(lines)-1], ":"))
 	directive := cobra.ShellCompDirective(last)
@@ -331,14 +334,15 @@ func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
 
 // parsePartial returns the command of a partially typed line, and an error if the command rejects one of its
 // flags. If the last word has the form --NAME=VALUE, flagPrefix is "--NAME=".
-func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, flagPrefix string, err error) {
+func (c *Completer) parsePartial(done []string, partial string) (cmd *cobra.Command, flagPrefix string, err error) {
 	if !strings.HasPrefix(partial, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		return new(cobra.Command), "", nil // no flags to check, so avoid building another command tree
 	}
 
-	a.Line.Words = slices.Concat([]string{cobra.ShellCompRequestCmd}, done, []string{partial})
-	root := a.Shell.newRoot(&a)
-	read := guess.ExpandShortForm(a.parseLine(root, done), partial)
+	scratch := c.app.Clone()
+	scratch.Line.Words = slices.Concat([]string{cobra.ShellCompRequestCmd}, done, []string{partial})
+	root := scratch.Shell.newRoot(scratch)
+	read := guess.ExpandShortForm(scratch.parseLine(root, done), partial)
 	cmd, rest, _ := root.Find(read.ForCompletion()) // cannot fail, because the root command accepts any arguments
 
 	if flag, _, ok := strings.Cut(partial, "="); ok {
@@ -353,4 +357,26 @@ func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, fl
 		err = nil
 	}
 	return cmd, flagPrefix, err
+}
+
+// Contexts completes the names of stored contexts.
+func (c *Completer) Contexts(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+	names, all, err := c.app.Shell.Dirs().Contexts()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	var found []string
+	for _, name := range names {
+		if strings.HasPrefix(name, word) {
+			found = append(found, name+"\t"+strings.Join(all[name].Servers, ",")+all[name].Chroot)
+		}
+	}
+	return found, cobra.ShellCompDirectiveNoFileComp
+}
+
+// Ensembles completes the names of stored contexts and local clusters.
+func (c *Completer) Ensembles(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+	contexts, directive := c.Contexts(cmd, args, word)
+	clusters, _ := CompleteClusters(cmd, args, word)
+	return append(contexts, clusters...), directive
 }

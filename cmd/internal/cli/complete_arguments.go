@@ -15,9 +15,9 @@ import (
 
 // completeByKind installs argument completion on cmd and its subcommands, based on the declared argument
 // kinds.
-func (a *App) completeByKind(cmd *cobra.Command) {
+func (c *Completer) completeByKind(cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
-		a.completeByKind(sub)
+		c.completeByKind(sub)
 	}
 
 	if spec.Of(cmd).Access == spec.AccessNone {
@@ -27,20 +27,20 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	own := cmd.ValidArgsFunction
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		kind := spec.Of(cmd).KindAt(len(args))
-		_, _, onDisk := a.DiskSide(word)
+		_, _, onDisk := c.app.Shell.DiskSide(word)
 		_, _, namesEnsemble := argument.CutEnsemble(word)
 
 		switch {
-		case spec.Has(cmd, spec.Program) && a.Line.parsed.HasDoubleDash():
+		case spec.Has(cmd, spec.Program) && c.app.Line.parsed.HasDoubleDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case onDisk && kind != spec.Word && !kind.IsZnode() && cmd.Flags().Lookup("at") != nil:
-			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
-		case strings.HasPrefix(word, "@") && kind != spec.Word && !kind.IsZnode() && !a.Shell.InShell:
-			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteAtFile(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+			return argument.Reader{Getenv: c.app.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+		case strings.HasPrefix(word, "@") && kind != spec.Word && !kind.IsZnode() && !c.app.Shell.InShell:
+			return argument.Reader{Getenv: c.app.Shell.Getenv}.CompleteAtFile(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 		case kind == spec.Location, namesEnsemble && (kind == spec.Source || (kind.IsZnode() && strings.Contains(word, ":/"))):
-			return a.completeLocation(cmd, word)
+			return c.completeLocation(cmd, word)
 		case kind.IsZnode():
-			return a.completePath(cmd, word)
+			return c.completePath(cmd, word)
 		case kind == spec.File, kind == spec.Source:
 			return nil, cobra.ShellCompDirectiveDefault
 		case own == nil:
@@ -52,14 +52,14 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 
 // wordsToComplete installs completion functions in the command tree and returns the arguments for cobra's
 // completion command. partial is the word being completed.
-func (a *App) wordsToComplete(root *cobra.Command, partial string) []string {
-	a.completeByKind(root)
+func (c *Completer) wordsToComplete(root *cobra.Command, partial string) []string {
+	c.completeByKind(root)
 
-	read := a.Line.parsed
+	read := c.app.Line.parsed
 	flag := read.PartialValue(partial)
 	var complete cobra.CompletionFunc
 	if flag.Kind == token.Flag {
-		complete = a.valueCompletion(read.Command, flag.Declared)
+		complete = c.valueCompletion(read.Command, flag.Declared)
 	}
 	if complete == nil {
 		return append(read.ForCompletion(), partial)
@@ -80,25 +80,25 @@ func (a *App) wordsToComplete(root *cobra.Command, partial string) []string {
 }
 
 // valueCompletion returns the completion function for a flag's value, or nil to complete local files.
-func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.CompletionFunc {
+func (c *Completer) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.CompletionFunc {
 	choices := spec.ChoicesOf(flag)
 	switch global := cmd.Root().PersistentFlags(); {
 	case flag == global.Lookup("context"):
-		return a.CompleteContexts
+		return c.Contexts
 	case flag == global.Lookup("cluster"):
-		return a.CompleteClusters
+		return CompleteClusters
 	case flag == global.Lookup("output"):
 		choices = slices.Concat(render.Formats(), spec.Of(cmd).Formats)
 	case flag.Name == fieldFlag:
 		return func(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
-			return a.completeField(cmd, flag, word)
+			return c.completeField(cmd, flag, word)
 		}
 	case spec.KindOf(flag).IsZnode():
 		return func(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
-			return a.completePath(cmd, word)
+			return c.completePath(cmd, word)
 		}
 	case spec.KindOf(flag) == spec.Source:
-		return a.completeSource
+		return c.completeSource
 	case choices == nil:
 		return nil
 	}
@@ -122,26 +122,26 @@ func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.Comple
 
 // completeSource completes data directories after "disk:", znodes after "CONTEXT:/", and local files
 // otherwise.
-func (a *App) completeSource(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
-	if _, _, onDisk := a.DiskSide(word); onDisk {
-		return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+func (c *Completer) completeSource(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+	if _, _, onDisk := c.app.Shell.DiskSide(word); onDisk {
+		return argument.Reader{Getenv: c.app.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 	}
 	if _, _, namesEnsemble := argument.CutEnsemble(word); namesEnsemble {
-		return a.completeLocation(cmd, word)
+		return c.completeLocation(cmd, word)
 	}
 	return nil, cobra.ShellCompDirectiveDefault
 }
 
 // completeLocation completes word as [argument.Reader.Location] would interpret it. It queries the ensemble
 // of a named context, but never connects to a server address, which may be incomplete.
-func (a *App) completeLocation(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
+func (c *Completer) completeLocation(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	if prefix, path, found := argument.CutEnsemble(word); found {
 		name, ok := strings.CutSuffix(prefix, ":")
 		if !ok || name == "" {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 
-		paths, directive := a.InContext(name).completePath(cmd, path)
+		paths, directive := NewCompleter(c.app.InContext(name)).completePath(cmd, path)
 		for i := range paths {
 			paths[i] = prefix + paths[i]
 		}
@@ -150,10 +150,10 @@ func (a *App) completeLocation(cmd *cobra.Command, word string) ([]string, cobra
 
 	local := strings.HasPrefix(word, "@") || strings.HasPrefix(word, "~")
 	switch {
-	case strings.HasPrefix(word, "/"), a.atPrompt() && !local:
-		return a.completePath(cmd, word)
+	case strings.HasPrefix(word, "/"), c.app.Shell.AtPrompt() && !local:
+		return c.completePath(cmd, word)
 	case word == "":
-		return a.completePath(cmd, "/")
+		return c.completePath(cmd, "/")
 	}
 	return nil, cobra.ShellCompDirectiveDefault
 }

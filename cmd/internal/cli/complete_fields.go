@@ -22,13 +22,13 @@ import (
 const fieldFlag = "field"
 
 // completeField completes the value of flag, which is a fieldFlag.
-func (a *App) completeField(cmd *cobra.Command, flag *pflag.Flag, word string) ([]string, cobra.ShellCompDirective) {
+func (c *Completer) completeField(cmd *cobra.Command, flag *pflag.Flag, word string) ([]string, cobra.ShellCompDirective) {
 	parent, _, isName := sample.SplitField(word)
-	on, values := a.valuesOfArguments()
+	on, values := c.valuesOfArguments()
 	if !isName || len(values.Paths) == 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	if err := on.resolveSettings(cmd); err != nil {
+	if err := on.app.resolveSettings(cmd); err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
 
@@ -99,14 +99,14 @@ func fieldSuggestions(fields []string, prefix string, assigns bool) ([]string, c
 	return suggestions, directive
 }
 
-// valuesOfArguments describes the values of the znodes that the line being completed names, and returns the App for
-// their ensemble.
-func (a *App) valuesOfArguments() (on *App, values sample.Values) {
-	line := a.Line.parsed
+// valuesOfArguments describes the values of the znodes that the line being completed names, and returns the
+// Completer for their ensemble.
+func (c *Completer) valuesOfArguments() (on *Completer, values sample.Values) {
+	line := c.app.Line.parsed
 	values.Patterns = spec.Of(line.Command).Takes(spec.Pattern)
 	values.Encoding = line.Value("decode")
 
-	on = a
+	on = c
 
 	for _, t := range line.Tokens {
 		if t.Kind != token.Argument {
@@ -120,24 +120,24 @@ func (a *App) valuesOfArguments() (on *App, values sample.Values) {
 			continue
 		}
 		if hasPrefix {
-			on = a.InContext(name)
+			on = NewCompleter(c.app.InContext(name))
 		}
 
 		if path != "/" {
 			path = strings.TrimSuffix(path, "/")
 		}
-		values.Paths = append(values.Paths, a.Pattern(path))
+		values.Paths = append(values.Paths, c.app.Shell.Pattern(path))
 	}
 	return on, values
 }
 
 // readForCompletion returns the result of read. zooctl's shell caches the result under key.
-func (a *App) readForCompletion(cmd *cobra.Command, key string, read func(context.Context, *ops.Conn) ([]string, error)) ([]string, error) {
-	if a.Shell.ReadForCompletion != nil {
-		return a.Shell.ReadForCompletion(cmd, a, key, read)
+func (c *Completer) readForCompletion(cmd *cobra.Command, key string, read func(context.Context, *ops.Conn) ([]string, error)) ([]string, error) {
+	if c.app.Shell.ReadForCompletion != nil {
+		return c.app.Shell.ReadForCompletion(cmd, c.app, key, read)
 	}
 
-	conn, err := a.Conn(cmd.Context())
+	conn, err := c.app.Sessions.Conn(cmd.Context())
 	if err != nil {
 		return nil, err
 	}

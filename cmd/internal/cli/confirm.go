@@ -14,19 +14,19 @@ import (
 
 // Confirm asks on the terminal whether to continue. It returns nil only if the user answers yes; EOF and
 // cancellation of ctx count as no.
-func (a *App) Confirm(ctx context.Context, what string) error {
-	return a.Ask(ctx, what, "Go on?")
+func (o *IO) Confirm(ctx context.Context, what string) error {
+	return o.Ask(ctx, what, "Go on?")
 }
 
-// Ask is like [App.Confirm], with a question of the caller's choice.
-func (a *App) Ask(ctx context.Context, what, question string) error {
+// Ask is like [IO.Confirm], with a question of the caller's choice.
+func (o *IO) Ask(ctx context.Context, what, question string) error {
 	question += " [y/N] "
 	placeholder := strings.ReplaceAll(question, " ", "_") + "yes" // the question and its answer stay on one row
-	fmt.Fprint(a.Err, strings.TrimSuffix(a.wrapMessage(render.Escape(what)+" "+placeholder), placeholder)+question)
+	fmt.Fprint(o.Err, strings.TrimSuffix(o.wrapMessage(render.Escape(what)+" "+placeholder), placeholder)+question)
 
-	answer, _ := input.ReadLine(ctx, a.In)
+	answer, _ := input.ReadLine(ctx, o.In)
 	if ctx.Err() != nil {
-		fmt.Fprintln(a.Err)
+		fmt.Fprintln(o.Err)
 		return context.Cause(ctx)
 	}
 
@@ -34,19 +34,21 @@ func (a *App) Ask(ctx context.Context, what, question string) error {
 	case "y", "yes":
 		return nil
 	}
-	return &Failure{Op: CommandName(a.Line.cmd), Err: failure.ErrNotConfirmed}
+	return &Failure{Op: CommandName(o.line.cmd), Err: failure.ErrNotConfirmed}
 }
 
-// confirmInPipeline is like [App.Confirm], but reads the answer from the terminal even if stdin is redirected.
-func (a *App) confirmInPipeline(ctx context.Context, what string) error {
+// confirmInPipeline is like [IO.Confirm], but reads the answer from the terminal even if stdin is redirected.
+func (o *IO) confirmInPipeline(ctx context.Context, what string) error {
 	name := "/dev/tty"
 	if runtime.GOOS == "windows" {
 		name = "CONIN$"
 	}
 	keyboard, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {
-		return &Failure{Op: CommandName(a.Line.cmd), Err: failure.ErrNotConfirmed, Hint: what + " Use --yes to confirm."}
+		return &Failure{Op: CommandName(o.line.cmd), Err: failure.ErrNotConfirmed, Hint: what + " Use --yes to confirm."}
 	}
 	defer keyboard.Close()
-	return a.Nested(Streams{In: keyboard, Out: a.Out, Err: a.Err}).Confirm(ctx, what)
+	prompter := *o
+	prompter.Streams = Streams{In: keyboard, Out: o.Out, Err: o.Err}
+	return prompter.Confirm(ctx, what)
 }

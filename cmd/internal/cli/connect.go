@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/await"
@@ -23,41 +24,41 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Conn returns the session that [App.Do] uses, for work that manages its own timeout. The session is opened
+// Conn returns the session that [Sessions.Do] uses, for work that manages its own timeout. The session is opened
 // on first use, so help, completion and documentation generators work without a server. Commands in a shell
 // share one session per ensemble, which is replaced if it is lost.
-func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
-	t, err := a.Target(ctx)
+func (s *Sessions) Conn(ctx context.Context) (*ops.Conn, error) {
+	t, err := s.Target(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	key := t.Key()
-	if chosen, err := a.ChosenEnsemble(); err == nil {
-		a.Shell.recordSessionKey(chosen, key)
+	if chosen, err := s.ChosenEnsemble(); err == nil {
+		s.shell.sessions.recordSessionKey(chosen, key)
 	}
-	a.Shell.trace.redirect(a.Err, a.trace)
+	s.shell.sessions.trace.redirect(s.io.Err, s.settings.trace)
 
 	// Reuse the open session, unless it was lost.
-	if conn := a.Shell.conn(key); conn != nil {
+	if conn := s.shell.sessions.conn(key); conn != nil {
 		if !isSessionLost(conn) {
 			return conn, nil
 		}
 
-		a.Shell.storeConn(key, nil)
+		s.shell.sessions.storeConn(key, nil)
 		_ = conn.Close() // the session is already lost, so an error does not matter
-		if !a.Shell.InShell {
-			a.Notice(session.Change{State: session.Lost, Why: conn.Err()}.String())
-		} else if a.Shell.Opened == nil {
-			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
+		if !s.shell.InShell {
+			s.io.Notice(session.Change{State: session.Lost, Why: conn.Err()}.String())
+		} else if s.shell.Opened == nil {
+			s.io.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
 		}
 	}
 
-	conn, err := a.dial(ctx, 0, func(c *ops.Config) {
-		if a.Shell.InShell {
-			c.Trace = &a.Shell.trace
+	conn, err := s.dial(ctx, 0, func(c *ops.Config) {
+		if s.shell.InShell {
+			c.Trace = &s.shell.sessions.trace
 		} else if c.Kerberos != nil { // sessions with the same pointer share their tickets
-			first, _ := a.Shell.kerberos.LoadOrStore(key, c.Kerberos)
+			first, _ := s.shell.sessions.kerberos.LoadOrStore(key, c.Kerberos)
 			if first, _ := first.(*ops.Kerberos); reflect.DeepEqual(first, c.Kerberos) {
 				c.Kerberos = first
 			}
@@ -67,49 +68,20 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	// In a shell, each key press cancels the dial of a completion. That failure says nothing about the servers, so it
 	// is not recorded.
 	if err == nil || !errors.Is(ctx.Err(), context.Canceled) {
-		a.Shell.recordDial(key, err)
+		s.shell.sessions.recordDial(key, err)
 	}
-	if err == nil && a.Shell.Opened != nil {
-		a.Shell.Opened(a, conn)
+	if err == nil && s.shell.Opened != nil {
+		s.shell.Opened(s, conn)
 	}
 
 	if err != nil {
 		return nil, err
 	}
-	return a.Shell.storeConn(key, conn), nil
+	return s.shell.sessions.storeConn(key, conn), nil
 }
 
-func (s *ShellState) conn(key string) *ops.Conn {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.conns[key]
-}
-
-// storeConn caches conn under key and returns it. If another goroutine stored a connection first, storeConn
-// closes conn and returns the earlier one. A nil conn removes the entry.
-func (s *ShellState) storeConn(key string, conn *ops.Conn) *ops.Conn {
-	s.mu.Lock()
-	first := s.conns[key]
-	switch {
-	case conn == nil:
-		delete(s.conns, key)
-	case first == nil:
-		if s.conns == nil {
-			s.conns = map[string]*ops.Conn{}
-		}
-		s.conns[key] = conn
-	}
-	s.mu.Unlock()
-
-	if conn == nil || first == nil {
-		return conn
-	}
-	_ = conn.Close() // the session is unused
-	return first
-}
-
-func (a *App) dial(ctx context.Context, fallback time.Duration, adjust func(*ops.Config)) (*ops.Conn, error) {
-	c, err := a.DialConfig(ctx, fallback)
+func (s *Sessions) dial(ctx context.Context, fallback time.Duration, adjust func(*ops.Config)) (*ops.Conn, error) {
+	c, err := s.DialConfig(ctx, fallback)
 	if err != nil {
 		return nil, err
 	}
@@ -127,49 +99,49 @@ func (a *App) dial(ctx context.Context, fallback time.Duration, adjust func(*ops
 // DialConfig returns the invocation's connection settings, for code that contacts the servers without the
 // shared session. fallback is the session timeout to use if no flag, environment variable or context sets
 // one; 0 selects the ops default.
-func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Config, error) {
-	t, err := a.Target(ctx)
+func (s *Sessions) DialConfig(ctx context.Context, fallback time.Duration) (ops.Config, error) {
+	t, err := s.Target(ctx)
 	if err != nil {
 		return ops.Config{}, err
 	}
 
-	c, err := credentialsOf(a).Config(ctx, t)
+	c, err := s.credentials().Config(ctx, t)
 	if err != nil {
 		return c, err
 	}
 
-	a.warnIfTimeoutNotApplied(ctx)
+	s.warnIfTimeoutNotApplied(ctx)
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, fallback)
 
 	// Decide how long to wait for servers that are starting, and whether to report the wait.
-	c.StartTimeout = a.serverStartTimeout(t)
+	c.StartTimeout = s.serverStartTimeout(t)
 	if c.StartTimeout > maxSilentWait {
-		c.Starting, c.NoServer = a.reportOutage, a.reportOutage
-		if !t.WaitsForStart && a.Line.cmd != nil && spec.IsAwaited(a.Line.cmd) {
+		c.Starting, c.NoServer = s.reportOutage, s.reportOutage
+		if !t.WaitsForStart && s.line.cmd != nil && spec.IsAwaited(s.line.cmd) {
 			c.NoServer = func(why error) { // like other single writes, stay silent about servers that are only slow
 				if outage, ok := errors.AsType[*session.OutageError](why); !ok || time.Since(outage.Since) > t.ConnectTimeout {
-					a.reportOutage(why)
+					s.reportOutage(why)
 				}
 			}
 		}
-	} else if a.Line.reportsOutages && !a.Shell.InShell { // a shell's session outlives the command
-		c.NoServer = a.reportOutage
+	} else if s.reportsOutages && !s.shell.InShell { // a shell's session outlives the command
+		c.NoServer = s.reportOutage
 	}
 
-	if !t.WaitsForStart && (a.Line.cmd == nil || !spec.WaitOf(a.Line.cmd).Given) {
-		resolving, cancel := await.WithOptionalTimeout(ctx, time.Duration(a.timeout), nil)
+	if !t.WaitsForStart && (s.line.cmd == nil || !spec.WaitOf(s.line.cmd).Given) {
+		resolving, cancel := await.WithOptionalTimeout(ctx, time.Duration(s.settings.timeout), nil)
 		dns.AwaitFirst(resolving, c.Servers)
 		cancel()
 	}
 
-	if a.trace {
-		c.Trace = messageWriter{a.Err}
+	if s.settings.trace {
+		c.Trace = s.io.Messages()
 	}
 
-	if c.Kerberos == nil && a.Line.authFlagsScope.Count() == 0 {
-		for _, flag := range slices.Sorted(maps.Keys(explicitConnectionFlags(a.Line.flags))) {
+	if c.Kerberos == nil && s.line.authFlagsScope.Count() == 0 {
+		for _, flag := range slices.Sorted(maps.Keys(explicitConnectionFlags(s.line.flags))) {
 			if strings.HasPrefix(flag, "kerberos-") {
-				a.ErrorNotice("--" + flag + " has no effect without --auth kerberos or --auth kerberos:@KEYTAB")
+				s.io.ErrorNotice("--" + flag + " has no effect without --auth kerberos or --auth kerberos:@KEYTAB")
 			}
 		}
 	}
@@ -185,43 +157,43 @@ const maxSilentWait = 10 * time.Second
 // explicit --connect-timeout takes precedence, then -w. Otherwise a service retries forever, and a command
 // that waits for other clients, or releases them, retries for the longest outage that a lock holder can survive.
 // Other commands do not retry.
-func (a *App) serverStartTimeout(t *Target) time.Duration {
+func (s *Sessions) serverStartTimeout(t *Target) time.Duration {
 	if t.WaitsForStart {
 		return t.ConnectTimeout
 	}
-	if a.Line.cmd != nil {
-		if wait := spec.WaitOf(a.Line.cmd); wait.Given {
+	if s.line.cmd != nil {
+		if wait := spec.WaitOf(s.line.cmd); wait.Given {
 			return wait.Limit
 		}
 	}
 
-	if a.Line.isService {
+	if s.isService {
 		return target.Forever
 	}
 
 	maxOutage := leasetime.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.MaxOutage()
-	if a.Line.cmd != nil && spec.WaitsForOthers(a.Line.cmd) {
+	if s.line.cmd != nil && spec.WaitsForOthers(s.line.cmd) {
 		return maxOutage
 	}
-	if a.Line.cmd != nil && spec.IsAwaited(a.Line.cmd) {
-		return a.retryWithinTimeout(maxOutage)
+	if s.line.cmd != nil && spec.IsAwaited(s.line.cmd) {
+		return s.retryWithinTimeout(maxOutage)
 	}
 	return 0
 }
 
-// Do runs f on the invocation's session, limited by --timeout. Use [App.Keep] for work that must survive
+// Do runs f on the invocation's session, limited by --timeout. Use [Sessions.Keep] for work that must survive
 // session expiry.
-func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn) error) error {
-	return doWithTimeout(a, cmd, time.Duration(a.timeout), f)
+func (s *Sessions) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn) error) error {
+	return s.doWithTimeout(cmd, time.Duration(s.settings.timeout), f)
 }
 
-// DoApart is like [App.Do] but opens a separate session and closes it when f returns. If adjust is not nil,
+// DoApart is like [Sessions.Do] but opens a separate session and closes it when f returns. If adjust is not nil,
 // it may modify the connection settings first.
-func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx context.Context, conn *ops.Conn) error) error {
-	ctx, cancel := a.WithTimeout(ctx)
+func (s *Sessions) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx context.Context, conn *ops.Conn) error) error {
+	ctx, cancel := s.WithTimeout(ctx)
 	defer cancel()
 
-	conn, err := a.dial(ctx, 0, adjust)
+	conn, err := s.dial(ctx, 0, adjust)
 	if err != nil {
 		return err
 	}
@@ -229,11 +201,11 @@ func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx 
 	return f(ctx, conn)
 }
 
-func doWithTimeout(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
-	ctx, cancel := a.withTimeLeft(session.TrackWrites(cmd.Context()), timeout)
+func (s *Sessions) doWithTimeout(cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
+	ctx, cancel := s.withTimeLeft(session.TrackWrites(cmd.Context()), timeout)
 	defer cancel()
 
-	conn, err := a.Conn(ctx)
+	conn, err := s.Conn(ctx)
 	if err != nil {
 		return explainInterruption(ctx, cmd, err)
 	}
@@ -257,3 +229,17 @@ func addVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err er
 }
 
 func isSessionLost(conn *ops.Conn) bool { return await.IsClosed(conn.Lost()) }
+
+// doWithSharedTimeout returns a function like [Sessions.Do] whose calls share a single --timeout budget.
+func (s *Sessions) doWithSharedTimeout(cmd *cobra.Command) func(mutation.Work) error {
+	var spent time.Duration
+	return func(work mutation.Work) error {
+		left := time.Duration(s.settings.timeout)
+		if left > 0 {
+			left = max(left-spent, 1)
+		}
+		began := time.Now()
+		defer func() { spent += time.Since(began) }()
+		return s.doWithTimeout(cmd, left, work)
+	}
+}

@@ -18,9 +18,9 @@ func TestReleasingCommandIsSilentWithinConnectTimeout(t *testing.T) {
 	var stderr strings.Builder
 	a := New(nil, nil, &stderr, func(string) string { return "" }, nil)
 	a.Line.cmd = &cobra.Command{Use: "clear", Annotations: spec.ReleasesWaiters(spec.Writes(spec.Znode))}
-	a.Line.Target = &Target{}
-	a.Line.Target.ConnectTimeout = time.Hour
-	c, err := a.DialConfig(t.Context(), 0)
+	a.Sessions.Resolved = &Target{}
+	a.Sessions.Resolved.ConnectTimeout = time.Hour
+	c, err := a.Sessions.DialConfig(t.Context(), 0)
 	require.NoError(t, err)
 
 	c.NoServer(&session.OutageError{Err: ops.ErrNoServer, Since: time.Now().Add(-time.Minute)})

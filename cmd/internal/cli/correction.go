@@ -13,16 +13,16 @@ import (
 )
 
 // correctionFor returns a hint that corrects the command line that caused p, or "" to keep p's own hint.
-func (a *App) correctionFor(err error, p Problem) string {
-	line := a.Line.parsed
+func (r *Reporter) correctionFor(err error, p Problem) string {
+	line := r.line.parsed
 	cmd := line.Command
-	if cmd == nil || cmd != a.Line.cmd {
+	if cmd == nil || cmd != r.line.cmd {
 		return ""
 	}
 
-	lacksHint := p.Hint == "" || p.Hint == a.adaptForShell(failure.HelpHint(CommandName(cmd)))
-	if _, ok := a.valueReadAsFlag(cmd, "servers"); ok { // "-zebra" is valid syntax for the server "ebra"
-		switch hint := a.adaptForShell(dashValueHint(cmd)); {
+	lacksHint := p.Hint == "" || p.Hint == r.shell.adaptForShell(failure.HelpHint(CommandName(cmd)))
+	if _, ok := r.line.valueReadAsFlag(cmd, "servers"); ok { // "-zebra" is valid syntax for the server "ebra"
+		switch hint := r.shell.adaptForShell(dashValueHint(cmd)); {
 		case p.Code == exit.Usage && lacksHint:
 			return hint
 		case errors.Is(err, ops.ErrNoServer):
@@ -32,11 +32,11 @@ func (a *App) correctionFor(err error, p Problem) string {
 	}
 
 	if hint := guess.IntentHint(line); hint != "" && p.Code == exit.Usage {
-		return a.adaptForShell(a.Addressed(hint))
+		return r.shell.adaptForShell(r.io.Addressed(hint))
 	}
 
 	switch {
-	case line.FirstUnknownFlag() != "" && a.lacksZnodeValue(cmd): // the flag may be the value, which must not be echoed
+	case line.FirstUnknownFlag() != "" && r.line.lacksZnodeValue(cmd): // the flag may be the value, which must not be echoed
 		return ""
 	case p.Code == exit.Usage && (lacksHint || guess.IsMalformed(line)):
 	case p.Code == exit.Usage && guess.TakesFileAndPath(cmd) && cmd.Flags().NArg() == 2: // the file is taken for a relative path
@@ -45,16 +45,16 @@ func (a *App) correctionFor(err error, p Problem) string {
 		return ""
 	}
 
-	opts := guess.HintOptions{HasInput: a.hasRedirectedInput(), Interactive: a.CanPrompt(), SimilarFlag: similarFlag}
-	return a.adaptForShell(guess.CorrectionHint(a.Command(nil), line.Words, opts))
+	opts := guess.HintOptions{HasInput: r.io.hasRedirectedInput(), Interactive: r.io.CanPrompt, SimilarFlag: similarFlag}
+	return r.shell.adaptForShell(guess.CorrectionHint(r.commandTree(), line.Words, opts))
 }
 
 // hasRedirectedInput reports whether the command's stdin is a pipe or a file. It reads nothing.
-func (a *App) hasRedirectedInput() bool {
-	if a.Shell.InShell {
-		return a.InRedirected
+func (o *IO) hasRedirectedInput() bool {
+	if o.shell.InShell {
+		return o.InRedirected
 	}
-	f, ok := a.In.(*os.File)
+	f, ok := o.In.(*os.File)
 	if !ok {
 		return false
 	}

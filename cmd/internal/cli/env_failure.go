@@ -18,15 +18,15 @@ import (
 //
 // The text format never exits, because a script may go on to start the cluster. It selects the requested cluster
 // by name, so that commands fail until that cluster runs.
-func (a *App) printEnvFailureScript(cmd *cobra.Command, status int) {
-	isText := slices.ContainsFunc([]string{"text", "table", "wide"}, a.wantsFormat)
+func (r *Reporter) printEnvFailureScript(cmd *cobra.Command, status int) {
+	isText := slices.ContainsFunc([]string{"text", "table", "wide"}, r.wantsFormat)
 	if status != 0 && spec.Has(cmd, spec.ExportsCluster) && isText && (cmd.Flags().NArg() > 0 || cmd.Flags().Changed("cluster")) {
 		// An empty name would select the default cluster.
-		name := cmp.Or(cmd.Flags().Arg(0), a.Line.Ensemble.Cluster, "failed-to-start")
-		fmt.Fprintf(a.Out, "%s; false\n", target.RequestCluster(a.Shell.Getenv, name))
+		name := cmp.Or(cmd.Flags().Arg(0), r.line.Ensemble.Cluster, "failed-to-start")
+		fmt.Fprintf(r.io.Out, "%s; false\n", target.RequestCluster(r.shell.Getenv, name))
 	}
-	if status == 0 || !a.wantsFormat(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
+	if status == 0 || !r.wantsFormat(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
 		return
 	}
-	fmt.Fprintf(a.Out, "unset ZOOCTL_SERVERS ZOOCTL_CONTEXT; export ZOOCTL_CLUSTER=failed-to-start;\ncase $- in *i*) (exit %[1]d) ;; *) exit %[1]d ;; esac\n", status)
+	fmt.Fprintf(r.io.Out, "unset ZOOCTL_SERVERS ZOOCTL_CONTEXT; export ZOOCTL_CLUSTER=failed-to-start;\ncase $- in *i*) (exit %[1]d) ;; *) exit %[1]d ;; esac\n", status)
 }

@@ -6,23 +6,23 @@ import (
 	"time"
 )
 
-// ErrorNotice is like [App.ErrorWarning], but --quiet hides the message.
-func (a *App) ErrorNotice(line string) {
-	if !a.Quiet {
-		a.ErrorWarning(line)
+// ErrorNotice is like [IO.ErrorWarning], but --quiet hides the message.
+func (o *IO) ErrorNotice(line string) {
+	if !o.Quiet {
+		o.ErrorWarning(line)
 	}
 }
 
-// ErrorWarning is like [App.Warn] for a message that explains a failure or concerns the command line. If a
+// ErrorWarning is like [IO.Warn] for a message that explains a failure or concerns the command line. If a
 // script expects errors as JSON, the message becomes part of the error object, so that stderr can be parsed.
 // Without an error, it is printed when the command finishes or after maxNoticeDelay.
-func (a *App) ErrorWarning(line string) {
-	if a.Output != "json" || a.stderrIsTerminal() || !a.Line.errorNotices.add(line) {
-		a.Warn(line)
+func (o *IO) ErrorWarning(line string) {
+	if o.Output != "json" || o.stderrIsTerminal() || !o.errorNotices.add(line) {
+		o.Warn(line)
 		return
 	}
 
-	pending := a.Line.errorNotices
+	pending := o.errorNotices
 	time.AfterFunc(maxNoticeDelay, func() {
 		pending.mu.Lock()
 		lines := pending.lines
@@ -30,7 +30,7 @@ func (a *App) ErrorWarning(line string) {
 		pending.mu.Unlock()
 
 		for _, line := range lines {
-			a.Warn(line)
+			o.Warn(line)
 		}
 	})
 }

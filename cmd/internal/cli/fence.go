@@ -18,13 +18,13 @@ import (
 const runUnderLock hints.Hint = "with --fenced, a write is allowed only while a lock is held; run the command with `zooctl lock run PATH -- COMMAND`, or as the job of a semaphore, an election, a queue or a pool"
 
 // EnclosingLocks returns the znodes of the locks inherited from parent processes, outermost first.
-func (a *App) EnclosingLocks() (nodes []string) {
-	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.LocksVariable)) {
+func (s *ShellState) EnclosingLocks() (nodes []string) {
+	for _, l := range lockenv.Parse(s.Getenv(lockenv.LocksVariable)) {
 		nodes = append(nodes, l.Node)
 	}
 
 	// A script may have set this variable itself.
-	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") {
+	for node := range strings.SplitSeq(s.Getenv(recipes.EnvLockNode), "\n") {
 		if node != "" && !slices.Contains(nodes, node) {
 			nodes = append(nodes, node)
 		}
@@ -32,28 +32,13 @@ func (a *App) EnclosingLocks() (nodes []string) {
 	return nodes
 }
 
-// OnLock returns an App that targets the ensemble of the inherited lock whose znode is node. If that ensemble
-// is unknown, it returns the receiver.
-func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
-	for _, l := range slices.Backward(lockenv.Parse(a.Shell.Getenv(lockenv.LocksVariable))) {
-		if l.Node == node && l.Servers != "" {
-			own, _ := a.Target(ctx) // the command itself may not need an ensemble
-			t, err := resolverOf(a).LockTarget(ctx, l.Ensemble, own)
-			on := onEnsemble(a, a.Line.Ensemble)
-			on.Line.Target = t
-			return on, err
-		}
-	}
-	return a, nil
-}
-
 // applyFencing makes every write of cmd conditional on the inherited locks still being held, if --fenced is set.
-func (a *App) applyFencing(cmd *cobra.Command) error {
-	if !a.fenced {
+func (m *Mutations) applyFencing(cmd *cobra.Command) error {
+	if !m.settings.fenced {
 		return nil
 	}
 
-	nodes := a.EnclosingLocks()
+	nodes := m.shell.EnclosingLocks()
 	if len(nodes) == 0 {
 		return &Failure{
 			Op: CommandName(cmd),
@@ -66,16 +51,16 @@ func (a *App) applyFencing(cmd *cobra.Command) error {
 
 	ctx := cmd.Context()
 	for _, node := range nodes {
-		on, err := a.OnLock(ctx, node)
+		on, err := m.onLock(ctx, node)
 		if err != nil {
 			return err
 		}
-		if on == a {
+		if on == m.sessions {
 			ctx = ops.Fence(ctx, node)
 			continue
 		}
 
-		t := on.Line.Target
+		t := on.Resolved
 		ctx = ops.FenceAt(ctx, t.Servers, path.Join(t.Chroot, node), func(ctx context.Context) (bool, error) {
 			held, err := on.LockHeld(ctx, node)
 			if err != nil {
@@ -91,8 +76,8 @@ func (a *App) applyFencing(cmd *cobra.Command) error {
 
 // LockHeld reports whether a lock's znode still exists. It syncs first, so that a lagging server cannot give
 // a stale answer.
-func (a *App) LockHeld(ctx context.Context, node string) (bool, error) {
-	conn, err := a.Conn(ctx)
+func (s *Sessions) LockHeld(ctx context.Context, node string) (bool, error) {
+	conn, err := s.Conn(ctx)
 	if err != nil {
 		return false, err
 	}

@@ -32,16 +32,16 @@ var (
 )
 
 // FlagError turns cobra's error about a flag into a UsageError.
-func (a *App) FlagError(cmd *cobra.Command, err error) error {
+func (r *Reporter) FlagError(cmd *cobra.Command, err error) error {
 	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || len(guess.SimilarCommands(cmd, word)) > 0) {
 		return UnknownCommand(cmd, word) // the flag may be valid for the subcommand that was meant
 	}
 
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		if bad.GetSpecifiedShortnames() == "" {
-			return a.unknownFlag(cmd, "--"+bad.GetSpecifiedName())
+			return r.unknownFlag(cmd, "--"+bad.GetSpecifiedName())
 		}
-		return a.unknownFlag(cmd, "-"+bad.GetSpecifiedName())
+		return r.unknownFlag(cmd, "-"+bad.GetSpecifiedName())
 	}
 	if bad, ok := errors.AsType[*pflag.InvalidSyntaxError](err); ok {
 		return dashValueError(cmd, "unknown flag "+abbreviate(bad.GetSpecifiedFlag()))
@@ -50,15 +50,15 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)
 	}
 	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return cmp.Or(a.checkValueReadAsFlag(cmd, bad.GetFlag().Name),
+		return cmp.Or(r.line.checkValueReadAsFlag(cmd, bad.GetFlag().Name),
 			UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, describeInvalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap())))
 	}
 	return UsageErrorf(cmd, "%v", err)
 }
 
 // unknownFlag returns the usage error for an unknown flag, with a suggestion if possible.
-func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
-	word, inShell := cmp.Or(a.Line.parsed.FirstUnknownFlag(), flag), zkcompat.InShell(cmd)
+func (r *Reporter) unknownFlag(cmd *cobra.Command, flag string) error {
+	word, inShell := cmp.Or(r.line.parsed.FirstUnknownFlag(), flag), zkcompat.InShell(cmd)
 	reason, isLong := "unknown flag "+flag, strings.HasPrefix(flag, "--")
 	switch {
 	case strings.Trim(word[1:], "0123456789.") == "":
@@ -73,7 +73,7 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 	switch wordHint := zkcompat.Hint(word, inShell); {
 	case wordHint != "" && word != flag: // a long name after a single dash, as in zkCli.sh's -server
 		reason, s.Hint = "unknown flag "+word, wordHint
-	case a.Line.parsed.PrecedesCommand(flag):
+	case r.line.parsed.PrecedesCommand(flag):
 		s.Hint = "put the flags of a command after its name"
 	case token.IsNumber(flag), takesText && similar == "" && !isLong && !shortFlagsPattern().MatchString(word):
 		return dashValueError(cmd, reason)
@@ -82,11 +82,11 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 		s = guess.Suggestion{Hint: "did you mean '" + similar + "'?", Example: guess.Example(cmd, similar)}
 	default:
 		// This invocation's tree has only one top-level command, so look for siblings in a complete tree.
-		withSiblings, _, _ := a.Command(nil).Find(strings.Fields(CommandName(cmd)))
+		withSiblings, _, _ := r.commandTree().Find(strings.Fields(CommandName(cmd)))
 		s = guess.SuggestFlagOwner(withSiblings, flag)
 	}
 
-	if a.lacksZnodeValue(cmd) {
+	if r.line.lacksZnodeValue(cmd) {
 		s.Hint = strings.TrimPrefix(s.Hint+"; "+dashValueHint(cmd), "; ")
 		s.Hint = strings.Replace(s.Hint, "?; ", "? ", 1)
 	}
@@ -122,8 +122,8 @@ func takesZnodeValue(cmd *cobra.Command) bool {
 
 // lacksZnodeValue reports whether cmd takes a value, and the line has only flags after the path. One of these flags
 // may have been meant as the value.
-func (a *App) lacksZnodeValue(cmd *cobra.Command) bool {
-	tokens := a.Line.parsed.Tokens
+func (in *Invocation) lacksZnodeValue(cmd *cobra.Command) bool {
+	tokens := in.parsed.Tokens
 	isArgument := func(t token.Token) bool { return t.Kind == token.Argument }
 	path := slices.IndexFunc(tokens, isArgument)
 	return takesZnodeValue(cmd) && path >= 0 && path < len(tokens)-1 && !slices.ContainsFunc(tokens[path+1:], isArgument)
@@ -131,18 +131,18 @@ func (a *App) lacksZnodeValue(cmd *cobra.Command) bool {
 
 // checkValueReadAsFlag is called when the named flag has an invalid value. It returns an error if the whole
 // word was probably meant as znode data: "-very secret" is parsed as -v with the value "ery secret".
-func (a *App) checkValueReadAsFlag(cmd *cobra.Command, name string) error {
-	if t, ok := a.valueReadAsFlag(cmd, name); ok {
+func (in *Invocation) checkValueReadAsFlag(cmd *cobra.Command, name string) error {
+	if t, ok := in.valueReadAsFlag(cmd, name); ok {
 		return dashValueError(cmd, abbreviate(t.Word)+" is read as flag "+t.Name+" with an invalid value")
 	}
 	return nil
 }
 
 // valueReadAsFlag returns the named flag if it is a single word in a line that lacks a znode value.
-func (a *App) valueReadAsFlag(cmd *cobra.Command, name string) (token.Token, bool) {
-	for _, t := range a.Line.parsed.Tokens {
+func (in *Invocation) valueReadAsFlag(cmd *cobra.Command, name string) (token.Token, bool) {
+	for _, t := range in.parsed.Tokens {
 		attached := t.Value != "" && !strings.HasPrefix(t.Word, "--") && strings.HasSuffix(t.Word, t.Value)
-		if t.Is(name) && attached && a.lacksZnodeValue(cmd) {
+		if t.Is(name) && attached && in.lacksZnodeValue(cmd) {
 			return t, true
 		}
 	}

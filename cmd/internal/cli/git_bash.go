@@ -13,15 +13,15 @@ import (
 
 // checkGitBash rejects a path, value or flag mangled by Git Bash's path conversion, which affects only native
 // Windows programs.
-func (a *App) checkGitBash(cmd *cobra.Command) (err error) {
-	if runtime.GOOS != "windows" || a.Shell.InShell {
+func (c *argumentChecker) checkGitBash(cmd *cobra.Command) (err error) {
+	if runtime.GOOS != "windows" || c.shell.InShell {
 		return nil
 	}
 
 	check := func(word string, kind spec.Kind) {
-		warning, refusal := argument.Reader{Getenv: a.Shell.Getenv}.CheckGitBash(word, kind)
+		warning, refusal := argument.Reader{Getenv: c.shell.Getenv}.CheckGitBash(word, kind)
 		if err = cmp.Or(err, refusal); warning != "" {
-			a.Warn(CommandName(cmd) + " " + warning)
+			c.io.Warn(CommandName(cmd) + " " + warning)
 		}
 	}
 

@@ -3,6 +3,8 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,31 +17,62 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
+// Settings holds the global flags, apart from those that select the ensemble or concern only [IO]. A command in a
+// shell inherits the settings that the shell was started with.
+type Settings struct {
+	auth           []string
+	tls            tlsFlags
+	kerberos       kerberosFlags
+	maxBuffer      byteSize
+	defaultACL     string
+	connectTimeout Duration
+	sessionTimeout Duration
+	timeout        Duration
+	Yes            bool
+	readOnly       bool
+	trace          bool
+	fenced         bool
+	outerFlags     []target.BoundFlags // flags of the enclosing invocations, outermost first
+
+	// IsSet holds the names of the global flags that were set on the command line or in the environment.
+	IsSet map[string]bool
+}
+
+// inherited returns the settings of a nested invocation. own holds the connection flags of the enclosing one. The
+// slices and the map are copied, so that changes do not reach s.
+func (s *Settings) inherited(own target.BoundFlags) Settings {
+	next := *s
+	next.outerFlags = append(slices.Clip(s.outerFlags), own)
+	next.IsSet = maps.Collect(maps.All(s.IsSet)) // unlike maps.Clone, this never returns nil
+	next.auth = slices.Clone(s.auth)
+	return next
+}
+
 // GlobalFlags registers the flags that every command accepts. The only global shorthands are -z, -o and -y,
 // which leaves zkCli.sh's letters free for commands.
 func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.StringVarP(&a.Line.Ensemble.Servers, "servers", "z", "", "`SERVERS`: connect to HOST:PORT,…[/chroot]")
 	flags.StringVar(&a.Line.Ensemble.Cluster, "cluster", "", "use the local cluster `NAME`")
 	flags.StringVar(&a.Line.Ensemble.Context, "context", "", "use the stored context `NAME`")
-	flags.StringArrayVar(&a.auth, "auth", a.auth, "`SCHEME:@FILE`: authenticate with these credentials; may be repeated")
-	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL`: the ACL for new znodes, including locks and queues, such as auth::cdrwa; by default, they inherit the ACL of a restricted parent; \"parent\" also copies that of a public one")
-	a.tls.register(flags)
-	a.kerberos.register(flags)
-	flags.Var(&a.maxBuffer, "maxbuffer", "`BYTES`: the servers' jute.maxbuffer, such as 4m")
-	flags.StringVarP(&a.Output, "output", "o", a.Output, "`FORMAT`: one of "+strings.Join(render.Formats(), ", "))
-	flags.BoolVarP(&a.Yes, "yes", "y", a.Yes, "answer yes to all confirmation prompts")
-	flags.Var(&a.connectTimeout, "connect-timeout", "`TIME`: how long to wait for a connection; setting this flag also makes zooctl retry refused connections")
-	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME`: how long the session survives without contact with a server")
-	flags.Var(&a.timeout, "timeout", "`TIME`: time limit for the command's ZooKeeper operations; does not apply to jobs, watches or the shell; after the name of a command that waits by default, a time other than 0 means -w")
-	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "reject commands that write")
-	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only if the calling script still holds its locks; otherwise exit with code 79 (lost)")
-	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print only errors and warnings, as for cron; a busy lock or a timeout is reported only by the exit code")
-	flags.BoolVar(&a.trace, "trace", a.trace, "print each request on stderr")
+	flags.StringArrayVar(&a.Settings.auth, "auth", a.Settings.auth, "`SCHEME:@FILE`: authenticate with these credentials; may be repeated")
+	flags.StringVar(&a.Settings.defaultACL, "default-acl", a.Settings.defaultACL, "`ACL`: the ACL for new znodes, including locks and queues, such as auth::cdrwa; by default, they inherit the ACL of a restricted parent; \"parent\" also copies that of a public one")
+	a.Settings.tls.register(flags)
+	a.Settings.kerberos.register(flags)
+	flags.Var(&a.Settings.maxBuffer, "maxbuffer", "`BYTES`: the servers' jute.maxbuffer, such as 4m")
+	flags.StringVarP(&a.IO.Output, "output", "o", a.IO.Output, "`FORMAT`: one of "+strings.Join(render.Formats(), ", "))
+	flags.BoolVarP(&a.Settings.Yes, "yes", "y", a.Settings.Yes, "answer yes to all confirmation prompts")
+	flags.Var(&a.Settings.connectTimeout, "connect-timeout", "`TIME`: how long to wait for a connection; setting this flag also makes zooctl retry refused connections")
+	flags.Var(&a.Settings.sessionTimeout, "session-timeout", "`TIME`: how long the session survives without contact with a server")
+	flags.Var(&a.Settings.timeout, "timeout", "`TIME`: time limit for the command's ZooKeeper operations; does not apply to jobs, watches or the shell; after the name of a command that waits by default, a time other than 0 means -w")
+	flags.BoolVar(&a.Settings.readOnly, "read-only", a.Settings.readOnly, "reject commands that write")
+	flags.BoolVar(&a.Settings.fenced, "fenced", a.Settings.fenced, "write only if the calling script still holds its locks; otherwise exit with code 79 (lost)")
+	flags.BoolVar(&a.IO.Quiet, "quiet", a.IO.Quiet, "print only errors and warnings, as for cron; a busy lock or a timeout is reported only by the exit code")
+	flags.BoolVar(&a.Settings.trace, "trace", a.Settings.trace, "print each request on stderr")
 }
 
 // resolveSettings fills in and validates the settings after flag parsing. Unset flags default to environment
 // variables, such as ZOOCTL_CONNECT_TIMEOUT for --connect-timeout. Only the top-level invocation reads them;
-// commands in a shell inherit its settings. --yes has no variable, and [App.Target] reads the variables that
+// commands in a shell inherit its settings. --yes has no variable, and [Sessions.Target] reads the variables that
 // select an ensemble.
 func (a *App) resolveSettings(cmd *cobra.Command) error {
 	err := a.applyEnvironment(cmd)
@@ -58,34 +91,34 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 		}
 	}
 
-	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {
+	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.Settings.defaultACL}} {
 		if cmd.Flags().Changed(s.flag) && s.value == "" {
 			return UsageErrorf(cmd, "--%s is empty", s.flag)
 		}
 	}
 
-	if err := a.checkValueReadAsFlag(cmd, "servers"); err != nil {
+	if err := a.Line.checkValueReadAsFlag(cmd, "servers"); err != nil {
 		if _, _, invalid := ops.ParseServers(a.Line.Ensemble.Servers); invalid != nil {
 			a.Line.Ensemble.Servers = "" // keep the value out of the hint
 			return err
 		}
 	}
 
-	if err := render.CheckFormat(a.Output); err != nil && !spec.HasFormat(cmd, a.Output) {
-		format := a.Output
-		a.Output = "text"
-		return cmp.Or(a.checkValueReadAsFlag(cmd, "output"), UsageErrorf(cmd, "-o %s: %v", format, err))
+	if err := render.CheckFormat(a.IO.Output); err != nil && !spec.HasFormat(cmd, a.IO.Output) {
+		format := a.IO.Output
+		a.IO.Output = "text"
+		return cmp.Or(a.Line.checkValueReadAsFlag(cmd, "output"), UsageErrorf(cmd, "-o %s: %v", format, err))
 	}
 
-	if a.defaultACL, err = target.PortableACL(a.defaultACL); err != nil {
+	if a.Settings.defaultACL, err = target.PortableACL(a.Settings.defaultACL); err != nil {
 		return err
 	}
-	for _, auth := range a.auth {
+	for _, auth := range a.Settings.auth {
 		if err := target.CheckAuth(auth); err != nil {
 			return &Failure{Op: CommandName(cmd), Err: err}
 		}
 	}
-	if err := target.CheckTLS(a.tls.TLS); err != nil {
+	if err := target.CheckTLS(a.Settings.tls.TLS); err != nil {
 		return &Failure{Op: CommandName(cmd), Err: err}
 	}
 
@@ -93,15 +126,15 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 }
 
 // applyEnvironment sets the global flags that were not given from their environment variables, and fills in
-// a.IsSet.
+// [Settings.IsSet].
 func (a *App) applyEnvironment(cmd *cobra.Command) error {
 	a.Line.flags = cmd.Root().PersistentFlags()
-	r := resolverOf(a)
+	r := a.Sessions.resolver()
 	errs := r.CheckEnvironment()
 
 	a.Line.flags.VisitAll(func(f *pflag.Flag) {
 		if f.Changed {
-			a.IsSet[f.Name] = true
+			a.Settings.IsSet[f.Name] = true
 			return
 		}
 		switch f.Name {
@@ -119,7 +152,7 @@ func (a *App) applyEnvironment(cmd *cobra.Command) error {
 				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), describeInvalidValue(f, v, err)))
 			}
 		}
-		a.IsSet[f.Name] = true
+		a.Settings.IsSet[f.Name] = true
 	})
 	return errs
 }

@@ -19,7 +19,7 @@ const listMatches hints.Hint = "this command does not expand wildcards, so speci
 //
 // A name such as *.example.com only gets a warning, because it may be the path of an idle recipe, whose znode
 // does not exist. A bare "*" or "**" is rejected, unless the command may be meant to create it.
-func (a *App) checkGlobs(cmd *cobra.Command) error {
+func (c *argumentChecker) checkGlobs(cmd *cobra.Command) error {
 	declared := spec.Of(cmd)
 	if declared.Access < spec.AccessRead {
 		return nil
@@ -31,15 +31,15 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 			continue
 		}
 
-		on, path := a, a.Path(arg)
+		on, path := c.sessions, c.shell.Path(arg)
 		if kind == spec.Location {
-			on, path = a.znodeOfLocation(arg)
+			on, path = c.znodeOfLocation(arg)
 			if on == nil {
 				continue
 			}
 		}
 
-		glob := a.Pattern(path)
+		glob := c.shell.Pattern(path)
 		match := on.firstGlobMatch(cmd, glob)
 		if match == "" {
 			continue
@@ -48,8 +48,8 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 		reason := fmt.Sprintf(`this command takes no pattern, so "*" does not stand for %s`, match)
 		isSource := kind == spec.Location && i == 0
 		mayCreate := declared.Access >= spec.AccessMayWrite && !spec.Has(cmd, spec.CreatesNothing) && !isSource
-		if !hasBareStar(glob) || (mayCreate && (!a.atPrompt() || spec.Has(cmd, spec.NamesNewZnodes))) {
-			a.ErrorWarning(Label(CommandName(cmd), path) + reason + "; it is part of the name")
+		if !hasBareStar(glob) || (mayCreate && (!c.shell.AtPrompt() || spec.Has(cmd, spec.NamesNewZnodes))) {
+			c.io.ErrorWarning(Label(CommandName(cmd), path) + reason + "; it is part of the name")
 			continue
 		}
 		return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: listMatches.With(globPrefix(path))}}
@@ -65,16 +65,16 @@ func hasBareStar(glob string) bool {
 }
 
 // znodeOfLocation returns the ensemble and the path of /PATH or CONTEXT:/PATH, and nil for other locations.
-func (a *App) znodeOfLocation(arg string) (on *App, path string) {
+func (c *argumentChecker) znodeOfLocation(arg string) (on *Sessions, path string) {
 	if strings.HasPrefix(arg, "/") {
-		return a, arg
+		return c.sessions, arg
 	}
 	prefix, path, _ := argument.CutEnsemble(arg)
 	name, named := strings.CutSuffix(prefix, ":")
-	if _, _, onDisk := a.DiskSide(arg); onDisk || !named || name == "" {
+	if _, _, onDisk := c.shell.DiskSide(arg); onDisk || !named || name == "" {
 		return nil, ""
 	}
-	return a.InContext(name), path
+	return c.inContext(name), path
 }
 
 // globPrefix returns path up to and including the last component that contains "*".
@@ -86,14 +86,14 @@ func globPrefix(path string) string {
 
 // firstGlobMatch returns a znode that matches glob. It returns "" if nothing matches or the name
 // exists literally.
-func (a *App) firstGlobMatch(cmd *cobra.Command, glob string) string {
+func (s *Sessions) firstGlobMatch(cmd *cobra.Command, glob string) string {
 	if _, rest := pattern.CutAnchor(glob); !strings.Contains(rest, "*") {
 		return ""
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := s.WithTimeout(cmd.Context())
 	defer cancel()
-	conn, err := a.Conn(ctx)
+	conn, err := s.Conn(ctx)
 	if err != nil {
 		return "" // the command itself will report the error or wait for the servers
 	}

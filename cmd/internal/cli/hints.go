@@ -20,12 +20,12 @@ import (
 //
 // At the interactive prompt, the leading "zooctl" is dropped. It is kept elsewhere, since a script may pass
 // the output to sh.
-func (a *App) Addressed(hint string) string {
+func (o *IO) Addressed(hint string) string {
 	var flags []string
-	e := a.Line.Ensemble
+	e := o.line.Ensemble
 	// If flag parsing failed before it reached the ensemble flags, take their values from the tokenized line. A value
 	// with "@" is left out, because it may contain a password.
-	if value := a.Line.parsed.Value; e.Count() == 0 && a.Line.flags == nil && !strings.Contains(value("servers"), "@") {
+	if value := o.line.parsed.Value; e.Count() == 0 && o.line.flags == nil && !strings.Contains(value("servers"), "@") {
 		e = Ensemble{Servers: value("servers"), Cluster: value("cluster"), Context: value("context")}
 	}
 
@@ -38,10 +38,10 @@ func (a *App) Addressed(hint string) string {
 		flags = []string{"--context", e.Context}
 	}
 
-	given := explicitConnectionFlags(a.Line.flags)
+	given := explicitConnectionFlags(o.line.flags)
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		for _, value := range given[name] {
-			if !token.TakesValue(a.Line.flags.Lookup(name)) {
+			if !token.TakesValue(o.line.flags.Lookup(name)) {
 				flags = append(flags, strings.TrimSuffix("--"+name+"="+value, "=true"))
 			} else {
 				flags = append(flags, "--"+name, value)
@@ -50,24 +50,24 @@ func (a *App) Addressed(hint string) string {
 	}
 
 	hint = hints.WithTargetFlags(hint, flags)
-	if a.atPrompt() && a.Terminal {
-		return a.adaptForShell(hint)
+	if o.shell.AtPrompt() && o.Terminal {
+		return o.shell.adaptForShell(hint)
 	}
 	return hint
 }
 
 // adaptForShell removes the leading "zooctl" from the commands quoted in message when running inside zooctl's
 // shell.
-func (a *App) adaptForShell(message string) string {
-	if a.Shell.InShell {
+func (s *ShellState) adaptForShell(message string) string {
+	if s.InShell {
 		return hints.ForShell(message)
 	}
 	return message
 }
 
-// noticeWithHint is like [App.Notice], but first adds the ensemble flags to any command that message
+// noticeWithHint is like [IO.Notice], but first adds the ensemble flags to any command that message
 // suggests.
-func (a *App) noticeWithHint(message string) { a.Notice(a.Addressed(message)) }
+func (o *IO) noticeWithHint(message string) { o.Notice(o.Addressed(message)) }
 
 // destinationFlags returns the flags that select cmd's destination ensemble if its last argument specifies
 // one, as in "cp /a prod:/a".

@@ -28,9 +28,9 @@ func (h *HoldFor) Flag(cmd *cobra.Command) {
 // InBackground runs keep in a holder process and returns once keep calls held. keep's context is cancelled
 // when the --pid process exits. args are the command's arguments, with absolute paths.
 //
-// Anything keep writes to a.Out before calling held becomes the command's output. keep may change the working
+// Anything keep writes to IO.Out before calling held becomes the command's output. keep may change the working
 // directory, since the credentials no longer depend on it.
-func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx context.Context, held func()) error) error {
+func (p *Processes) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx context.Context, held func()) error) error {
 	if !runner.Supported() {
 		return runner.ErrUnsupported
 	}
@@ -44,19 +44,19 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 		return UsageErrorf(cmd, "--pid: %d is this command itself, not the calling script; inside $(…), $BASHPID is the PID of the subshell, so save it in a variable first", h.PID)
 	}
 
-	if !a.Shell.Background {
-		return startHolder(a, cmd, args)
+	if !p.shell.Background {
+		return p.startHolder(cmd, args)
 	}
 
 	// From here on, this process is the holder.
-	holding := subprocess.HolderProcess{PID: h.PID, In: a.In, Err: a.Err, Secrets: &a.Shell.Secrets, Signals: Signals(a)}
+	holding := subprocess.HolderProcess{PID: h.PID, In: p.io.In, Err: p.io.Err, Secrets: &p.shell.Secrets, Signals: p.shell.Signals()}
 	return holding.Serve(cmd.Context(), func(ctx context.Context, answer io.Writer, held func()) error {
-		a.Out = answer
+		p.io.Out = answer
 		cmd.SetContext(ctx)
 
-		t, err := a.Target(ctx)
+		t, err := p.sessions.Target(ctx)
 		if err == nil {
-			err = credentialsOf(a).Pin(ctx, t)
+			err = p.sessions.credentials().Pin(ctx, t)
 		}
 		if err != nil {
 			return err
@@ -68,31 +68,31 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 
 // startHolder reruns the command line in a background process. It returns when that process holds the
 // resource, or with its exit code if it exits first.
-func startHolder(a *App, cmd *cobra.Command, args []string) error {
-	if _, err := a.DialConfig(cmd.Context(), 0); err != nil { // prompt for secrets now, while a terminal is available
+func (p *Processes) startHolder(cmd *cobra.Command, args []string) error {
+	if _, err := p.sessions.DialConfig(cmd.Context(), 0); err != nil { // prompt for secrets now, while a terminal is available
 		return err
 	}
-	t, err := a.Target(cmd.Context())
+	t, err := p.sessions.Target(cmd.Context())
 	if err != nil {
 		return err
 	}
 	return subprocess.Holder{
-		Words:   holderArgs(a, cmd, args),
-		Env:     resolverOf(a).BackgroundEnvironment(t),
-		Secrets: a.Shell.TypedSecrets(),
-		Out:     a.Out,
-		Err:     a.Err,
+		Words:   p.holderArgs(cmd, args),
+		Env:     p.sessions.resolver().BackgroundEnvironment(t),
+		Secrets: p.shell.TypedSecrets(),
+		Out:     p.io.Out,
+		Err:     p.io.Err,
 	}.Start(cmd.Context())
 }
 
 // holderArgs rebuilds the command line from cmd's flags, the flags inherited from the shell, and args. It
 // adds --yes because the user has already answered any prompts.
-func holderArgs(a *App, cmd *cobra.Command, args []string) []string {
+func (p *Processes) holderArgs(cmd *cobra.Command, args []string) []string {
 	var before []string
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		// The shell's ensemble and connection settings are passed through the environment.
-		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(target.SettingFlags(), f.Name)) {
+		if !f.Changed && (!p.settings.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(target.SettingFlags(), f.Name)) {
 			return
 		}
 		for _, v := range flagValues(f) {

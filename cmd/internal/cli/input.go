@@ -7,7 +7,7 @@ import (
 )
 
 // Input returns the running command's stdin. A blocked read returns when the command is interrupted.
-func (a *App) Input() io.Reader { return input.Reader(a.Line.cmd.Context(), a.In) }
+func (o *IO) Input() io.Reader { return input.Reader(o.line.cmd.Context(), o.In) }
 
 // NoInput is a command's stdin when the shell itself reads commands from stdin. Reading it fails, so that no
 // command mistakes it for an empty value.

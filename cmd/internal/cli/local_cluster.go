@@ -10,7 +10,7 @@ import (
 )
 
 // ClusterError adds the command's name to an error of localcluster.
-func (a *App) ClusterError(ctx context.Context, cmd *cobra.Command, name string, err error) error {
+func ClusterError(ctx context.Context, cmd *cobra.Command, name string, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -48,30 +48,33 @@ func (w messageWriter) Write(message []byte) (int, error) {
 	return w.stderr.Write(message)
 }
 
+// Messages returns a writer for stderr that keeps its text in order with the other messages.
+func (o *IO) Messages() io.Writer { return messageWriter{o.Err} }
+
 // Notice writes a message to stderr, unless --quiet is set.
-func (a *App) Notice(line string) {
-	if !a.Quiet {
-		a.Warn(line)
+func (o *IO) Notice(line string) {
+	if !o.Quiet {
+		o.Warn(line)
 	}
 }
 
 // Warn writes a message to stderr, even if --quiet is set.
-func (a *App) Warn(line string) {
-	a.printMessage(palette.Warning, "zooctl:", a.adaptForShell(line))
+func (o *IO) Warn(line string) {
+	o.printMessage(palette.Warning, "zooctl:", o.shell.adaptForShell(line))
 }
 
 // printMessage writes a styled label and text to stderr.
-func (a *App) printMessage(style palette.Style, label, text string) {
-	message := a.wrapMessage(label + " " + render.Escape(text))
-	fmt.Fprintln(messageWriter{a.Err}, a.paintMessage(style, label)+message[len(label):])
+func (o *IO) printMessage(style palette.Style, label, text string) {
+	message := o.wrapMessage(label + " " + render.Escape(text))
+	fmt.Fprintln(o.Messages(), o.paintMessage(style, label)+message[len(label):])
 }
 
 // wrapMessage wraps text if stderr is a terminal.
-func (a *App) wrapMessage(text string) string {
-	if !a.stderrIsTerminal() {
+func (o *IO) wrapMessage(text string) string {
+	if !o.stderrIsTerminal() {
 		return text
 	}
-	f, isFile := a.Err.(*os.File)
+	f, isFile := o.Err.(*os.File)
 	if !isFile {
 		f = os.Stdout // the shell prints the messages of background jobs there
 	}
@@ -80,24 +83,24 @@ func (a *App) wrapMessage(text string) string {
 }
 
 // paintMessage applies style to text if stderr is a terminal and colour is enabled.
-func (a *App) paintMessage(style palette.Style, text string) string {
-	if !a.stderrIsTerminal() || !palette.Enabled(a.Shell.Getenv) {
+func (o *IO) paintMessage(style palette.Style, text string) string {
+	if !o.stderrIsTerminal() || !palette.Enabled(o.shell.Getenv) {
 		return text
 	}
 	return style.Paint(text)
 }
 
-func (a *App) stderrIsTerminal() bool {
-	f, isFile := a.Err.(*os.File)
-	return (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.isBackgroundJob && a.Terminal)
+func (o *IO) stderrIsTerminal() bool {
+	f, isFile := o.Err.(*os.File)
+	return (isFile && term.IsTerminal(int(f.Fd()))) || (o.shell.isBackgroundJob && o.Terminal)
 }
 
 // HoldNotices defers the shell's notices and background job output until release is called. Full-screen
 // commands use it.
-func (a *App) HoldNotices() (release func()) {
+func (s *ShellState) HoldNotices() (release func()) {
 	var releases []func()
-	for _, s := range a.Shell.Shells {
-		releases = append(releases, s.HoldBeside())
+	for _, sh := range s.Shells {
+		releases = append(releases, sh.HoldBeside())
 	}
 	return func() {
 		for _, release := range releases {

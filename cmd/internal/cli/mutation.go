@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -21,12 +20,26 @@ import (
 
 const tryLocally hints.Hint = "this command never runs in a protected context, even with --yes; run `zooctl cluster up` to start a local ensemble for it"
 
+// Mutations applies the safeguards to the writes of an invocation, and records them in the undo journal.
+type Mutations struct {
+	shell    *ShellState
+	settings *Settings
+	line     *Invocation
+	io       *IO
+	sessions *Sessions
+
+	// onLock returns the sessions with the ensemble of an inherited lock. See [App.OnLock].
+	onLock func(ctx context.Context, node string) (*Sessions, error)
+
+	journalMark *mutation.NoUndoMark // journal mark for a command whose writes are not saved for undo, or nil
+}
+
 // Journal returns the user's undo journal.
-func (a *App) Journal() journal.Journal { return journal.New(a.journalDir()) }
+func (m *Mutations) Journal() journal.Journal { return journal.New(m.journalDir()) }
 
 // journalDir returns the directory of the undo journal, or "" if there is none.
-func (a *App) journalDir() string {
-	dir := a.recordsDir()
+func (m *Mutations) journalDir() string {
+	dir := m.recordsDir()
 	if dir == "" {
 		return ""
 	}
@@ -36,102 +49,88 @@ func (a *App) journalDir() string {
 // OpenGate returns the mutation pipeline for a command that is about to write. It fails immediately if a
 // safeguard forbids writing. With --fenced, cmd's writes become conditional on the inherited locks. A dry run
 // skips these checks.
-func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
+func (m *Mutations) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
 	if dryrun.From(cmd.Context()) != nil {
-		return a.Gate(cmd)
+		return m.Gate(cmd)
 	}
-	if a.readOnly { // applies to every ensemble, so there is no need to resolve one
+	if m.settings.readOnly { // applies to every ensemble, so there is no need to resolve one
 		return nil, &Failure{Op: CommandName(cmd), Err: mutation.ErrReadOnly}
 	}
 
-	g, err := a.Gate(cmd)
+	g, err := m.Gate(cmd)
 	if err != nil {
 		return nil, err
 	}
 	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
 		return nil, &Failure{Err: g.Refusal(mutation.ErrProtected), Hint: tryLocally.With()}
 	}
-	return g, cmp.Or(g.Check(), a.applyFencing(cmd))
+	return g, cmp.Or(g.Check(), m.applyFencing(cmd))
 }
 
 // Gate returns the mutation pipeline for the invocation's ensemble. The pipeline applies safeguards, asks for
 // confirmation and writes the undo journal. Gate itself checks nothing, so it also suits dry runs.
-func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
-	t, err := a.Target(cmd.Context())
+func (m *Mutations) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
+	t, err := m.sessions.Target(cmd.Context())
 	if err != nil {
 		return nil, err
 	}
 
 	// A proxy's ports are temporary, so the journal records the real servers.
-	servers := target.BehindProxy(a.Shell.Getenv, t.String())
-	warn := a.ErrorWarning
+	servers := target.BehindProxy(m.shell.Getenv, t.String())
+	warn := m.io.ErrorWarning
 	if cmd.Flags().Changed("watch") { // the command keeps running, so its warnings cannot wait for the outcome
-		warn = a.Warn
+		warn = m.io.Warn
 	}
 
-	journalDir := a.journalDir()
+	journalDir := m.journalDir()
 	g := &mutation.Gate{
 		Command:   CommandName(cmd),
 		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
 		Journal:   journal.New(journalDir),
 		Terminal:  mutation.Terminal{ID: input.TerminalID(), Dir: journalDir},
-		Confirmed: a.Yes,
-		Typed:     a.atPrompt(),
-		Attended:  a.Terminal || isTerminal(a.In) || isTerminal(a.Err) || a.promptDir() != "",
-		Notice:    a.noticeWithHint,
-		Warn:      func(message string) { warn(a.Addressed(message)) },
-		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
-		Do:        a.doWithSharedTimeout(cmd),
+		Confirmed: m.settings.Yes,
+		Typed:     m.shell.AtPrompt(),
+		Attended:  m.io.Terminal || isTerminal(m.io.In) || isTerminal(m.io.Err) || m.line.promptDir() != "",
+		Notice:    m.io.noticeWithHint,
+		Warn:      func(message string) { warn(m.io.Addressed(message)) },
+		Progress:  func(phase string, total int) mutation.Bar { return m.io.Progress(phase, total) },
+		Do:        m.sessions.doWithSharedTimeout(cmd),
 		DryRun:    dryrun.From(cmd.Context()),
 	}
 
 	if t.Context == "" && t.Cluster == "" {
 		g.Ensemble.Name = cmp.Or(briefServers(servers), servers)
 	}
-	if a.Shell.isDemo(t.String()) && t.Context == "" {
+	if m.shell.isDemo(t.String()) && t.Context == "" {
 		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user
 	}
-	if dir := a.recordsDir(); dir != "" {
+	if dir := m.recordsDir(); dir != "" {
 		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: servers}
 	}
 
-	if a.CanPrompt() {
-		g.Ask = func(question string) error { return a.Confirm(cmd.Context(), question) }
+	if m.io.CanPrompt {
+		g.Ask = func(question string) error { return m.io.Confirm(cmd.Context(), question) }
 	}
 	switch {
-	case !a.atPrompt() && a.promptDir() == "":
-	case a.Shell.isBackgroundJob, !a.Shell.InShell && !input.CanReadTerminal(): // nobody could answer
+	case !m.shell.AtPrompt() && m.line.promptDir() == "":
+	case m.shell.isBackgroundJob, !m.shell.InShell && !input.CanReadTerminal(): // nobody could answer
 	case g.Ask != nil:
 		g.AskIfTooLarge = g.Ask
-	case isTerminal(a.Err):
-		g.AskIfTooLarge = func(question string) error { return a.confirmInPipeline(cmd.Context(), question) }
+	case isTerminal(m.io.Err):
+		g.AskIfTooLarge = func(question string) error { return m.io.confirmInPipeline(cmd.Context(), question) }
 	}
 
 	return g, nil
 }
 
-// LineGate calls [App.Gate] with the running command.
-func (a *App) LineGate() (*mutation.Gate, error) { return a.Gate(a.Line.cmd) }
-
-// doWithSharedTimeout returns a function like [App.Do] whose calls share a single --timeout budget.
-func (a *App) doWithSharedTimeout(cmd *cobra.Command) func(mutation.Work) error {
-	var spent time.Duration
-	return func(work mutation.Work) error {
-		left := time.Duration(a.timeout)
-		if left > 0 {
-			left = max(left-spent, 1)
-		}
-		began := time.Now()
-		defer func() { spent += time.Since(began) }()
-		return doWithTimeout(a, cmd, left, work)
-	}
-}
+// LineGate calls [Mutations.Gate] with the running command.
+func (m *Mutations) LineGate() (*mutation.Gate, error) { return m.Gate(m.line.cmd) }
 
 // CheckWritable applies the safeguards to a command that writes outside the mutation pipeline. It fails under
 // --read-only or a read-only context, asks for confirmation on a protected context, and leaves a mark in the
 // undo journal. A command that writes only with a certain flag calls it when that flag is set.
-func (a *App) CheckWritable(cmd *cobra.Command) error {
-	g, err := a.OpenGate(cmd)
+func (m *Mutations) CheckWritable(cmd *cobra.Command) error {
+	g, err := m.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -140,33 +139,33 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	if spec.Has(cmd, spec.TemporaryWritesOnly) {
 		err = g.Admit()
 	} else {
-		a.Line.journalMark, err = g.Unsaved()
+		m.journalMark, err = g.Unsaved()
 	}
-	a.Line.writesConfirmed = g.Confirmed
+	m.line.writesConfirmed = g.Confirmed
 	return err
 }
 
 // SaveForeignValue journals a value that a recipe did not write but is about to delete or replace. See
 // [mutation.NoUndoMark.SaveForeignValue].
-func (a *App) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
-	return a.Line.journalMark.SaveForeignValue(ctx, conn, path, next, isOwn)
+func (m *Mutations) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
+	return m.journalMark.SaveForeignValue(ctx, conn, path, next, isOwn)
 }
 
 // finishJournalMark removes the command's journal mark if err shows that nothing was written.
-func (a *App) finishJournalMark(err error) {
+func (m *Mutations) finishJournalMark(err error) {
 	if _, misused := errors.AsType[*UsageError](err); misused {
 		err = ops.ErrBadArguments
 	}
-	if a.Line.journalMark != nil {
-		a.Line.journalMark.Done(err)
+	if m.journalMark != nil {
+		m.journalMark.Done(err)
 	}
 }
 
 // WriteUnsaved performs one write for a command that reads its operations from stdin. It applies the
 // safeguards, but does not save the old state for undo. It never prompts, because the prompt would consume
 // the following input.
-func (a *App) WriteUnsaved(write func() error) error {
-	g, err := a.LineGate()
+func (m *Mutations) WriteUnsaved(write func() error) error {
+	g, err := m.LineGate()
 	if err != nil {
 		return err
 	}
@@ -180,19 +179,4 @@ func (a *App) WriteUnsaved(write func() error) error {
 	err = write()
 	mark.Done(err)
 	return err
-}
-
-// OnEnsemble returns an App for the servers that an earlier command used. It prefers that command's context,
-// which has the credentials and safeguards, provided the context still points to the same servers.
-func (a *App) OnEnsemble(ctx context.Context, servers, contextName string) *App {
-	candidates := []*App{a}
-	if contextName != "" {
-		candidates = []*App{a.InContext(contextName), a}
-	}
-	for _, other := range candidates {
-		if t, err := other.Target(ctx); err == nil && t.String() == servers {
-			return other
-		}
-	}
-	return onEnsemble(a, Ensemble{Servers: servers})
 }

@@ -16,26 +16,26 @@ import (
 
 // findNearestPath looks for a similar path to suggest if err reports a missing znode. If the command has
 // already closed its one-shot session, the search opens a second one.
-func (a *App) findNearestPath(ctx context.Context, err error) {
+func (r *Reporter) findNearestPath(ctx context.Context, err error) {
 	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
 		err = failures[0]
 	}
-	if a.Quiet || a.Line.Target == nil || !errors.Is(err, ops.ErrNoNode) || isNullDevice(a.Err) {
+	if r.io.Quiet || r.sessions.Resolved == nil || !errors.Is(err, ops.ErrNoNode) || isNullDevice(r.io.Err) {
 		return
 	}
 
-	path := a.Explain(err).Path
-	conn := a.Shell.conn(a.Line.Target.Key())
-	typed := slices.Contains(a.Paths(a.Line.cmd.Flags().Args()), path) // excludes paths on another ensemble
+	path := r.Explain(err).Path
+	conn := r.shell.sessions.conn(r.sessions.Resolved.Key())
+	typed := slices.Contains(r.shell.Paths(r.line.cmd.Flags().Args()), path) // excludes paths on another ensemble
 	if conn == nil || !typed {
 		return
 	}
 
 	// A suggestion is worth only a short wait: one second by default, and more where the user expects slow servers.
-	ctx, cancel := context.WithTimeout(ctx, max(time.Second, a.Line.Target.ConnectTimeout/5))
+	ctx, cancel := context.WithTimeout(ctx, max(time.Second, r.sessions.Resolved.ConnectTimeout/5))
 	defer cancel()
 	if near := nearestPath(ctx, conn, path); near != "" && near != path {
-		a.Line.missingPath, a.Line.suggestedPath = path, near
+		r.missingPath, r.suggestedPath = path, near
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 )
 
 // Window returns the terminal size of stdout, or zeros if it is not a terminal.
-func (a *App) Window() (columns, rows int) {
-	if f, ok := a.Out.(*os.File); ok && a.Terminal {
+func (o *IO) Window() (columns, rows int) {
+	if f, ok := o.Out.(*os.File); ok && o.Terminal {
 		columns, rows, _ = term.GetSize(int(f.Fd())) // zeros after an error
 	}
 	return columns, rows
@@ -22,9 +22,9 @@ func (a *App) Window() (columns, rows int) {
 
 // mayPage reports whether the command can block while the user reads v in a pager. A write command cannot,
 // because it may need to prompt or release a lock.
-func (a *App) mayPage(v render.View) bool {
-	cmd := a.Line.cmd
-	if !a.Terminal || cmd == nil || a.timeout != 0 || cmd.Flags().Changed("follow") {
+func (o *IO) mayPage(v render.View) bool {
+	cmd := o.line.cmd
+	if !o.Terminal || cmd == nil || *o.timeout != 0 || cmd.Flags().Changed("follow") {
 		return false
 	}
 	if render.IsStream(v) {
@@ -34,12 +34,12 @@ func (a *App) mayPage(v render.View) bool {
 }
 
 // Paged calls write with stdout, or with a writer that starts a pager once the window is full.
-func (a *App) Paged(ctx context.Context, write func(io.Writer) error) error {
-	s := pager.Screen{Out: a.Out, Err: a.Err, SuspendSignals: Signals(a).Suspend}
-	s.Columns, s.Rows = a.Window()
+func (o *IO) Paged(ctx context.Context, write func(io.Writer) error) error {
+	s := pager.Screen{Out: o.Out, Err: o.Err, SuspendSignals: o.shell.Signals().Suspend}
+	s.Columns, s.Rows = o.Window()
 	// A script never waits for a key, even if it prints to a terminal.
-	if s.Rows > 0 && a.CanPrompt() && !a.NoPager && (a.atPrompt() || (!a.Shell.InShell && pager.IsForegroundJob(a.Out))) {
-		s.Command = pager.Command(a.Shell.Getenv)
+	if s.Rows > 0 && o.CanPrompt && !o.NoPager && (o.shell.AtPrompt() || (!o.shell.InShell && pager.IsForegroundJob(o.Out))) {
+		s.Command = pager.Command(o.shell.Getenv)
 	}
 	return s.Show(ctx, write)
 }

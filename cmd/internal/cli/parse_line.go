@@ -32,18 +32,15 @@ func (a *App) parseLine(root *cobra.Command, words []string) token.Line {
 
 // showEquivalent tells a user at a terminal the zooctl equivalent of a zkCli.sh command, once per shell.
 func (a *App) showEquivalent(r zkcompat.Rewritten) {
-	if r.Form == "" || !a.CanPrompt() || a.Shell.shownEquivalents[r.Form] {
+	if r.Form == "" || !a.IO.CanPrompt || a.Shell.shownEquivalents[r.Form] {
 		return
 	}
 	if a.Shell.shownEquivalents == nil {
 		a.Shell.shownEquivalents = make(map[string]bool)
 	}
 	a.Shell.shownEquivalents[r.Form] = true
-	a.Notice(r.Typed + " is a command of zkCli.sh; zooctl's own is '" + r.Form + "'")
+	a.IO.Notice(r.Typed + " is a command of zkCli.sh; zooctl's own is '" + r.Form + "'")
 }
-
-// ParsedLine returns the tokenized command line. Most commands need only cobra's parsed flags.
-func (a *App) ParsedLine() token.Line { return a.Line.parsed }
 
 // wordsForCobra parses the command line and returns the arguments to pass to cobra.
 func (a *App) wordsForCobra(root *cobra.Command) []string {
@@ -51,7 +48,7 @@ func (a *App) wordsForCobra(root *cobra.Command) []string {
 	if last := len(words) - 1; last > 0 && (words[0] == cobra.ShellCompRequestCmd || words[0] == cobra.ShellCompNoDescRequestCmd) {
 		// The last word is incomplete, so it is not translated.
 		a.Line.parsed = guess.ExpandShortForm(a.parseLine(root, words[1:last]), words[last])
-		line := a.wordsToComplete(root, words[last])
+		line := NewCompleter(a).wordsToComplete(root, words[last])
 		hideValueMarks(root, line)
 		return append(words[:1:1], line...)
 	}
@@ -64,20 +61,20 @@ func (a *App) wordsForCobra(root *cobra.Command) []string {
 // command, it rejects flags that determine what is changed. Otherwise the last value wins, with a warning,
 // because a shell alias may have supplied the first as a default. Two names for one of the command's own
 // flags are rejected, because the user evidently took them for two different flags.
-func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
-	if cmd.DisableFlagParsing || cmd != a.Line.parsed.Command {
+func (c *argumentChecker) checkRepeatedFlags(cmd *cobra.Command) error {
+	if cmd.DisableFlagParsing || cmd != c.line.parsed.Command {
 		return nil
 	}
 
-	for _, name := range a.Line.parsed.RepeatedFlags() {
+	for _, name := range c.line.parsed.RepeatedFlags() {
 		global := cmd.Root().PersistentFlags().Lookup(name) != nil
-		if names := guess.Spellings(a.Line.parsed, name); len(names) > 1 && !global {
+		if names := guess.Spellings(c.line.parsed, name); len(names) > 1 && !global {
 			return UsageErrorf(cmd, "%s and %s are names for the same flag, but have different values; specify only --%s", names[0], names[1], name)
 		}
 		if spec.Has(cmd, spec.UsesMutationPipeline) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
 			return UsageErrorf(cmd, "--%s is given twice with different values", name)
 		}
-		a.ErrorWarning(Label(CommandName(cmd), "") + "--" + name + " is given twice; only the last value counts")
+		c.io.ErrorWarning(Label(CommandName(cmd), "") + "--" + name + " is given twice; only the last value counts")
 	}
 	return nil
 }

@@ -21,22 +21,22 @@ var programName = lazyregexp.New(`(^|[^\w.-])zooctl(\.exe)?($|[^\w./-])`)
 
 // promptDir returns the current znode of the interactive shell if the typed line names zooctl, and "" otherwise.
 // A script that the line merely starts was written without that znode in mind.
-func (a *App) promptDir() string {
+func (in *Invocation) promptDir() string {
 	switch {
-	case !a.Shell.InShell:
-		return a.Shell.Getenv(target.EnvPromptDir)
-	case !a.atPrompt():
+	case !in.shell.InShell:
+		return in.shell.Getenv(target.EnvPromptDir)
+	case !in.shell.AtPrompt():
 	// The words are checked as well as the line, because an alias may have added "zooctl".
-	case programName().MatchString(a.Shell.RunningLine), slices.Contains(a.Line.parsed.Words, "zooctl"):
-		return a.Shell.Dir
+	case programName().MatchString(in.shell.RunningLine), slices.Contains(in.parsed.Words, "zooctl"):
+		return in.shell.Dir
 	}
 	return ""
 }
 
 // limitPromptDir returns the environment of the job argv. A nested zooctl passes the shell's current znode on only
 // if argv names zooctl, for the same reason as in promptDir. At the prompt, promptDir has already decided.
-func (a *App) limitPromptDir(env, argv []string) []string {
-	if a.atPrompt() || slices.ContainsFunc(argv, programName().MatchString) {
+func (p *Processes) limitPromptDir(env, argv []string) []string {
+	if p.shell.AtPrompt() || slices.ContainsFunc(argv, programName().MatchString) {
 		return env
 	}
 
@@ -47,16 +47,16 @@ func (a *App) limitPromptDir(env, argv []string) []string {
 
 // noticeNestedRead names the znode that a nested zooctl reads for a relative path. It reports only the first such
 // path, because xargs may pass thousands.
-func (a *App) noticeNestedRead(cmd *cobra.Command, args []string) {
-	if a.promptDir() == "" {
+func (c *argumentChecker) noticeNestedRead(cmd *cobra.Command, args []string) {
+	if c.line.promptDir() == "" {
 		return
 	}
 
 	for _, arg := range znodeArguments(spec.Of(cmd), args) {
-		used := a.Path(arg)
-		meant := argument.Absolute(a.promptDir(), arg)
+		used := c.shell.Path(arg)
+		meant := argument.Absolute(c.line.promptDir(), arg)
 		if used != meant {
-			a.Notice(Label(CommandName(cmd), "") + useAbsolutePaths.With(shellquote.Word(used), shellquote.Word(meant)))
+			c.io.Notice(Label(CommandName(cmd), "") + useAbsolutePaths.With(shellquote.Word(used), shellquote.Word(meant)))
 			return
 		}
 	}

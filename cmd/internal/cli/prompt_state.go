@@ -18,33 +18,33 @@ type PromptState struct {
 }
 
 // PromptState returns the current state without contacting a server, so the prompt never blocks on one.
-func (a *App) PromptState() PromptState {
-	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly}
-	chosen, err := a.ChosenEnsemble()
-	s.Session, s.Disconnected = a.Shell.lastSessionWith(chosen)
-	if s.Session != nil {
-		s.Disconnected = !s.Session.Connected()
+func (s *Sessions) PromptState() PromptState {
+	state := PromptState{Name: "zooctl", ReadOnly: s.settings.readOnly}
+	chosen, err := s.ChosenEnsemble()
+	state.Session, state.Disconnected = s.shell.sessions.lastSessionWith(chosen)
+	if state.Session != nil {
+		state.Disconnected = !state.Session.Connected()
 	}
 
 	switch {
-	case a.Shell.isDemo(chosen.Servers):
-		s.Name = "demo"
+	case s.shell.isDemo(chosen.Servers):
+		state.Name = "demo"
 	case err != nil: // the next command reports the error
 	case chosen.Cluster != "":
-		s.Name = chosen.Cluster
+		state.Name = chosen.Cluster
 	case chosen.Context != "":
-		s.Name, s.Context = chosen.Context, chosen.Context
-		if c, err := resolverOf(a).ContextNamed(chosen.Context); err == nil {
-			s.ReadOnly, s.Protected = s.ReadOnly || c.ReadOnly, c.Protected
+		state.Name, state.Context = chosen.Context, chosen.Context
+		if c, err := s.resolver().ContextNamed(chosen.Context); err == nil {
+			state.ReadOnly, state.Protected = state.ReadOnly || c.ReadOnly, c.Protected
 		}
 	case chosen.Servers != "":
-		s.Name = cmp.Or(briefServers(chosen.Servers), s.Name) // the next command reports errors
-		if origin := resolverOf(a).Origin(chosen); origin != nil {
-			s.ReadOnly, s.Protected = s.ReadOnly || origin.ReadOnly, origin.Protected
+		state.Name = cmp.Or(briefServers(chosen.Servers), state.Name) // the next command reports errors
+		if origin := s.resolver().Origin(chosen); origin != nil {
+			state.ReadOnly, state.Protected = state.ReadOnly || origin.ReadOnly, origin.Protected
 		}
 	}
 
-	return s
+	return state
 }
 
 // briefServers shortens a connection string to its first server and its chroot. It returns "" if the string is invalid.
@@ -54,31 +54,4 @@ func briefServers(connectionString string) string {
 		return ""
 	}
 	return servers[0] + chroot
-}
-
-// recordSessionKey records which session a command uses for ensemble e. The prompt cannot compute the key itself,
-// because resolving a local cluster may block.
-func (s *ShellState) recordSessionKey(e Ensemble, key string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.sessionKeys == nil {
-		s.sessionKeys = map[Ensemble]string{}
-	}
-	s.sessionKeys[e] = key
-}
-
-func (s *ShellState) recordDial(key string, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.dialFailed == nil {
-		s.dialFailed = map[string]bool{}
-	}
-	s.dialFailed[key] = err != nil
-}
-
-func (s *ShellState) lastSessionWith(e Ensemble) (conn *ops.Conn, dialFailed bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	key := s.sessionKeys[e]
-	return s.conns[key], s.dialFailed[key]
 }

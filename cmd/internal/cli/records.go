@@ -15,24 +15,24 @@ const DemoRecords = "records"
 // ensemble, or "" if there is none. For a cluster started by 'zooctl demo', it is inside the cluster's
 // directory, so that the records are deleted with the cluster. That includes records written from other
 // terminals.
-func (a *App) recordsDir() string {
-	if c := a.localCluster(); c != nil {
+func (m *Mutations) recordsDir() string {
+	if c := m.localCluster(); c != nil {
 		dir := filepath.Join(c.Folder(), DemoRecords)
 		if _, err := os.Stat(dir); err == nil {
 			return dir
 		}
 	}
-	return a.Dirs().State
+	return m.shell.Dirs().State
 }
 
 // localCluster returns the local cluster that the invocation targets, or nil.
-func (a *App) localCluster() *localcluster.Cluster {
-	t, err := a.Target(context.Background()) // contacts no server
+func (m *Mutations) localCluster() *localcluster.Cluster {
+	t, err := m.sessions.Target(context.Background()) // contacts no server
 	if err != nil {
 		return nil
 	}
-	if a.Shell.isDemo(t.String()) {
-		return a.Shell.Demo
+	if m.shell.isDemo(t.String()) {
+		return m.shell.Demo
 	}
 
 	name, err := localcluster.WithServer(t.Servers)

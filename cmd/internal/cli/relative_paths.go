@@ -15,12 +15,12 @@ func (s *ShellState) HasCurrentZnode() bool { return s.InShell || s.Interactive 
 // checkRelativePaths handles the relative paths of a znode command if there is no current znode.
 // It rejects them if the command writes. Recipes are exempt, because the name of a lock means the same for all
 // of its users.
-func (a *App) checkRelativePaths(cmd *cobra.Command, args []string) error {
+func (c *argumentChecker) checkRelativePaths(cmd *cobra.Command, args []string) error {
 	top := cmd
 	for top.GroupID == "" && top.HasParent() {
 		top = top.Parent()
 	}
-	if a.Shell.HasCurrentZnode() || top.GroupID != GroupZnode {
+	if c.shell.HasCurrentZnode() || top.GroupID != GroupZnode {
 		return nil
 	}
 
@@ -28,19 +28,19 @@ func (a *App) checkRelativePaths(cmd *cobra.Command, args []string) error {
 	writesByFlag := slices.ContainsFunc(declared.WriteFlags, cmd.Flags().Changed)
 	writes := declared.Access >= spec.AccessMayWrite && (len(declared.WriteFlags) == 0 || writesByFlag)
 	if !writes {
-		a.noticeNestedRead(cmd, args)
+		c.noticeNestedRead(cmd, args)
 		return nil
 	}
 
-	afterCd := a.promptDir() != "" && a.promptDir() != "/"
+	afterCd := c.line.promptDir() != "" && c.line.promptDir() != "/"
 	for i, arg := range args {
 		var err error
 		switch kind := declared.KindAt(i); {
 		case kind == spec.Znode, kind == spec.Pattern:
-			err = argument.RequireAbsolute(a.Shell.Getenv, arg)
+			err = argument.RequireAbsolute(c.shell.Getenv, arg)
 		// A bare location is a local path, but at the shell's prompt it would be a znode. The source of a copy is only read.
 		case kind == spec.Location && afterCd && (i > 0 || declared.Access == spec.AccessWrite):
-			_, err = argument.Reader{Getenv: a.Shell.Getenv, Dir: a.promptDir(), AfterCd: true}.Location(arg)
+			_, err = argument.Reader{Getenv: c.shell.Getenv, Dir: c.line.promptDir(), AfterCd: true}.Location(arg)
 		}
 		if err != nil {
 			return &Failure{Op: CommandName(cmd), Err: err}

@@ -30,6 +30,19 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
+// Reporter turns the error of an invocation into a message, a hint and an exit code.
+type Reporter struct {
+	shell    *ShellState
+	settings *Settings
+	line     *Invocation
+	io       *IO
+	sessions *Sessions
+
+	commandTree func() *cobra.Command // builds the complete tree, in which hints look for similar commands
+
+	missingPath, suggestedPath string // a path that does not exist, and a similar existing path to suggest
+}
+
 // panicError is a recovered panic, which indicates a bug in zooctl.
 type panicError struct {
 	value any
@@ -47,43 +60,43 @@ type Problem struct {
 	Hint   string `json:"hint,omitempty"`
 
 	Log     []string `json:"log,omitempty"`     // the log tail of a server that failed to start
-	Notices []string `json:"notices,omitempty"` // see [App.ErrorWarning]
+	Notices []string `json:"notices,omitempty"` // see [IO.ErrorWarning]
 
 	example        string // a valid command line, shown after a usage error
 	busyOrTimedOut bool   // a lock was busy or a wait timed out; --quiet hides such problems
 }
 
 // Report shows err, if any, to the user and returns the exit status.
-func (a *App) Report(ctx context.Context, err error) int {
+func (r *Reporter) Report(ctx context.Context, err error) int {
 	if err == nil {
 		return 0
 	}
 
-	problems, status, interruptSignal := a.classify(ctx, err)
+	problems, status, interruptSignal := r.classify(ctx, err)
 	if parts := failure.Split(err); len(parts) > 1 {
 		problems = nil
 		for _, part := range parts {
-			more, _, _ := a.classify(ctx, part)
+			more, _, _ := r.classify(ctx, part)
 			problems = append(problems, more...)
 		}
 	}
 
 	if unfinished, ok := errors.AsType[subprocess.UnfinishedError](err); ok && unfinished.Postponed {
-		a.Shell.setExitSignal(unfinished.SignalExit)
+		r.shell.setExitSignal(unfinished.SignalExit)
 	} else if interruptSignal != 0 {
-		a.Shell.setExitSignal(subprocess.ExitForSignal(interruptSignal))
+		r.shell.setExitSignal(subprocess.ExitForSignal(interruptSignal))
 	}
 
-	a.showProblems(problems)
-	if bad, ok := errors.AsType[*panicError](err); ok && a.trace {
-		_, _ = a.Err.Write(bad.stack) // stderr may be closed
+	r.showProblems(problems)
+	if bad, ok := errors.AsType[*panicError](err); ok && r.settings.trace {
+		_, _ = r.io.Err.Write(bad.stack) // stderr may be closed
 	}
 	return status
 }
 
 // classify returns the problems to show for err, the exit code, and the signal that interrupted the command
 // (0 if none).
-func (a *App) classify(ctx context.Context, err error) (problems []Problem, status int, interruptSignal syscall.Signal) {
+func (r *Reporter) classify(ctx context.Context, err error) (problems []Problem, status int, interruptSignal syscall.Signal) {
 	if status, ok := errors.AsType[Reported](err); ok {
 		return nil, int(status), 0
 	}
@@ -94,14 +107,14 @@ func (a *App) classify(ctx context.Context, err error) (problems []Problem, stat
 	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
 		var codes []int
 		for _, f := range failures {
-			p := a.Explain(f)
+			p := r.Explain(f)
 			problems = append(problems, p)
 			codes = append(codes, p.Code)
 		}
 		return problems, Worst(codes), 0
 	}
 
-	p := a.Explain(err)
+	p := r.Explain(err)
 	sig, ok := subprocess.SignalOf(ctx, err)
 	switch {
 	case !ok:
@@ -115,25 +128,25 @@ func (a *App) classify(ctx context.Context, err error) (problems []Problem, stat
 }
 
 // Explain returns the message, exit code and hint for err.
-func (a *App) Explain(err error) Problem {
+func (r *Reporter) Explain(err error) Problem {
 	code, hint := outcome.Of(err)
-	if hint.InShell != "" && a.Shell.InShell && a.Line.Ensemble.Count() == 0 {
+	if hint.InShell != "" && r.shell.InShell && r.line.Ensemble.Count() == 0 {
 		hint.Text = hint.InShell.With()
 	}
 
-	p := Problem{Code: code, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
+	p := Problem{Code: code, Reason: err.Error(), Op: CommandName(r.line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
 		p.Op = bad.Op
 		p.Path, p.Reason = pathAndReason(bad)
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		p.Op = displayOp(a.Line.cmd, bad)
+		p.Op = displayOp(r.line.cmd, bad)
 		p.Path = cmp.Or(bad.Path, p.Path)
 		p.Reason = bad.Err.Error()
 	}
 
 	if p.Path == "" && (errors.Is(err, mutation.ErrReadOnly) || errors.Is(err, mutation.ErrProtected)) {
-		p.Path = a.firstZnode()
+		p.Path = r.firstZnode()
 	}
 	p.busyOrTimedOut = errors.Is(err, recipes.ErrBusy) || (errors.Is(err, recipes.ErrWaitTimeout) && !errors.Is(err, recipes.ErrHeldLong))
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
@@ -141,9 +154,9 @@ func (a *App) Explain(err error) Problem {
 		p.Log = bad.Log
 	}
 
-	p.Hint = a.chooseHint(err, p, hint)
-	if a.Line.suggestedPath != "" && p.Path == a.Line.missingPath {
-		p.Hint = strings.TrimSpace("did you mean '" + a.Line.suggestedPath + "'? " + p.Hint)
+	p.Hint = r.chooseHint(err, p, hint)
+	if r.suggestedPath != "" && p.Path == r.missingPath {
+		p.Hint = strings.TrimSpace("did you mean '" + r.suggestedPath + "'? " + p.Hint)
 	}
 
 	if _, ok := errors.AsType[*panicError](err); ok {
@@ -152,19 +165,19 @@ func (a *App) Explain(err error) Problem {
 	}
 
 	if p.Code == exit.Usage && !errors.Is(err, failure.ErrNotConfirmed) { // declining is not a mistake
-		p.example = a.adaptForShell(a.exampleFor(err, p))
-		if p.Hint == "" && a.Line.cmd != nil {
-			p.Hint = guess.SuggestSibling(a.Line.cmd).Hint
+		p.example = r.shell.adaptForShell(r.exampleFor(err, p))
+		if p.Hint == "" && r.line.cmd != nil {
+			p.Hint = guess.SuggestSibling(r.line.cmd).Hint
 		}
 	}
 
-	p.Hint = a.adaptForShell(a.Addressed(p.Hint))
-	if correction := a.correctionFor(err, p); correction != "" { // it already has the user's connection flags
+	p.Hint = r.shell.adaptForShell(r.io.Addressed(p.Hint))
+	if correction := r.correctionFor(err, p); correction != "" { // it already has the user's connection flags
 		p.Hint = correction
 		p.example = ""
 	}
 	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands
-		p.Reason = a.adaptForShell(a.Addressed(p.Reason))
+		p.Reason = r.shell.adaptForShell(r.io.Addressed(p.Reason))
 	}
 
 	return p
@@ -199,9 +212,9 @@ func hintOfFailures(err error, standard outcome.Hint) (hint outcome.Hint, subjec
 }
 
 // chooseHint returns the most specific hint for err. standard is the hint for this kind of error.
-func (a *App) chooseHint(err error, p Problem, standard outcome.Hint) string {
+func (r *Reporter) chooseHint(err error, p Problem, standard outcome.Hint) string {
 	own, subject := hintOfFailures(err, standard)
-	t := a.Line.Target
+	t := r.sessions.Resolved
 	missing := errors.Is(err, ops.ErrNoNode)
 
 	var ranked []string // the first hint that is not empty wins
@@ -211,11 +224,11 @@ func (a *App) chooseHint(err error, p Problem, standard outcome.Hint) string {
 	if t != nil && own.Flag == "auth" && p.Op != "connect" {
 		ranked = append(ranked, target.DeniedHint(t))
 	}
-	ranked = append(ranked, hintForCommand(a.Line.cmd, own, cmp.Or(subject, p.Path)))
+	ranked = append(ranked, hintForCommand(r.line.cmd, own, cmp.Or(subject, p.Path)))
 	if missing {
 		ranked = append(ranked, argument.DiskHint(p.Path))
 	}
-	if missing && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
+	if missing && r.shell.InShell && strings.ContainsAny(p.Path, "|>") {
 		ranked = append(ranked, guess.OperatorSpacingHint)
 	}
 
@@ -241,25 +254,25 @@ func hintForCommand(cmd *cobra.Command, hint outcome.Hint, path string) string {
 
 // exampleFor returns the example to show for a usage error, or "" if its hint is more specific. An example has
 // made-up paths, so unlike a hint it does not get the flags that select the user's ensemble.
-func (a *App) exampleFor(err error, p Problem) string {
-	cmd := a.Line.cmd
+func (r *Reporter) exampleFor(err error, p Problem) string {
+	cmd := r.line.cmd
 	if example := guess.ExampleOf(err); example != "" || cmd == nil || !cmd.HasParent() {
 		return example
 	}
 	// In a shell, an error without a hint may be a syntax error, which is not about cmd.
-	if p.Hint == failure.HelpHint(CommandName(cmd)) || (p.Hint == "" && !a.Shell.InShell) {
+	if p.Hint == failure.HelpHint(CommandName(cmd)) || (p.Hint == "" && !r.shell.InShell) {
 		return guess.Example(cmd, p.Reason)
 	}
 	return ""
 }
 
 // firstZnode returns the running command's first argument if that is a znode, and "" otherwise.
-func (a *App) firstZnode() string {
-	cmd := a.Line.cmd
+func (r *Reporter) firstZnode() string {
+	cmd := r.line.cmd
 	if cmd == nil || len(ownArguments(cmd)) == 0 || !spec.Of(cmd).KindAt(0).IsZnode() {
 		return ""
 	}
-	return a.Path(cmd.Flags().Arg(0))
+	return r.shell.Path(cmd.Flags().Arg(0))
 }
 
 // displayOp returns the operation name for an error message: the command that the user typed rather than the
@@ -272,12 +285,12 @@ func displayOp(cmd *cobra.Command, bad *ops.Error) string {
 }
 
 // ShowProblem prints a problem in the requested format. It escapes control characters in paths and messages.
-func (a *App) ShowProblem(p Problem) {
-	if a.Quiet && p.busyOrTimedOut {
+func (r *Reporter) ShowProblem(p Problem) {
+	if r.io.Quiet && p.busyOrTimedOut {
 		return
 	}
 
-	stderr := messageWriter{a.Err}
+	stderr := r.io.Messages()
 	defer func() { errorBacklog.Store(stderrQueue.Backlog()) }()
 
 	// These errors quote the input. Other long errors list names that the user needs, such as uncancelled tasks.
@@ -286,17 +299,17 @@ func (a *App) ShowProblem(p Problem) {
 		p.Reason = shortenMessage(p.Reason)
 	}
 
-	asJSON := a.wantsFormat("json")
-	a.Shell.LastErrorIsJSON.Store(asJSON)
+	asJSON := r.wantsFormat("json")
+	r.shell.LastErrorIsJSON.Store(asJSON)
 	if asJSON {
-		p.Notices = append(p.Notices, a.Line.errorNotices.close()...)
+		p.Notices = append(p.Notices, r.io.errorNotices.close()...)
 		enc := json.NewEncoder(render.JSONWriter(stderr))
 		enc.SetEscapeHTML(false)
 		_ = enc.Encode(p) // stderr may be closed
 		return
 	}
 
-	fmt.Fprintln(stderr, a.paintMessage(palette.Bad, a.wrapMessage("zooctl: "+render.Escape(Label(p.Op, shortenMessage(p.Path))+p.Reason))))
+	fmt.Fprintln(stderr, r.io.paintMessage(palette.Bad, r.io.wrapMessage("zooctl: "+render.Escape(Label(p.Op, shortenMessage(p.Path))+p.Reason))))
 	if len(p.Log) > 0 {
 		fmt.Fprintln(stderr, "its log ends with:")
 	}
@@ -305,10 +318,10 @@ func (a *App) ShowProblem(p Problem) {
 	}
 
 	if p.Hint != "" {
-		a.printMessage(palette.Hint, "hint:", p.Hint)
+		r.io.printMessage(palette.Hint, "hint:", p.Hint)
 	}
 	if p.example != "" {
-		fmt.Fprintln(stderr, a.paintMessage(palette.Hint, "hint:"), "example:", p.example)
+		fmt.Fprintln(stderr, r.io.paintMessage(palette.Hint, "hint:"), "example:", p.example)
 	}
 }
 
@@ -323,21 +336,21 @@ func shortenMessage(text string) string {
 }
 
 // showProblems prints problems, omitting repeated hints.
-func (a *App) showProblems(problems []Problem) {
+func (r *Reporter) showProblems(problems []Problem) {
 	shown := make(map[string]bool)
 	for _, p := range problems {
 		if shown[p.Hint] {
 			p.Hint, p.example = "", ""
 		}
 		shown[p.Hint] = true
-		a.ShowProblem(p)
+		r.ShowProblem(p)
 	}
 }
 
 // wantsFormat reports whether the command line requests an output format, even if flag parsing failed.
-func (a *App) wantsFormat(format string) bool {
-	if a.IsSet["output"] {
-		return a.Output == format
+func (r *Reporter) wantsFormat(format string) bool {
+	if r.settings.IsSet["output"] {
+		return r.io.Output == format
 	}
-	return cmp.Or(a.Line.parsed.Value("output"), a.Output) == format
+	return cmp.Or(r.line.parsed.Value("output"), r.io.Output) == format
 }

@@ -13,7 +13,7 @@ func TestLongErrorKeepsItsListButNotOversizedInput(t *testing.T) {
 	show := func(code int, reason string) string {
 		var stderr strings.Builder
 		a := New(nil, nil, &stderr, func(string) string { return "" }, nil)
-		a.ShowProblem(Problem{Code: code, Reason: reason})
+		a.Reporter.ShowProblem(Problem{Code: code, Reason: reason})
 		return stderr.String()
 	}
 	list := strings.Repeat("task ", 3000)

@@ -38,11 +38,11 @@ func TestReportPrintsEveryErrorCombinedByErrorsJoin(t *testing.T) {
 		"one sentence":  {fmt.Errorf("%w: %w", lease.ErrDeleted, full), exit.Lost, "pop: " + lease.ErrDeleted.Error() + ": stdout is full\n"},
 	} {
 		var stderr strings.Builder
-		a := &App{Shell: &ShellState{}}
-		a.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "pop"}
+		a := New(nil, nil, nil, func(string) string { return "" }, nil)
+		a.IO.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "pop"}
 		(&cobra.Command{Use: "zooctl"}).AddCommand(a.Line.cmd)
 
-		status := a.Report(t.Context(), c.err)
+		status := a.Reporter.Report(t.Context(), c.err)
 		assert.Equal(t, c.status, status, "%s: exit code returned by Report", name)
 		assert.Equal(t, c.want, strings.ReplaceAll(stderr.String(), "zooctl: ", ""), "%s: text printed by Report", name)
 	}
@@ -60,19 +60,19 @@ func TestReportIsSilentForAClosedPipeButNotForAClosedSocket(t *testing.T) {
 		"supervisor": {fmt.Errorf("%w: %w", localcluster.ErrNotRunning, socket), exit.Unavailable},
 	} {
 		var stderr strings.Builder
-		a := &App{Shell: &ShellState{}}
-		a.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "get"}
+		a := New(nil, nil, nil, func(string) string { return "" }, nil)
+		a.IO.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "get"}
 
-		assert.Equal(t, c.status, a.Report(t.Context(), c.err), "%s: exit code returned by Report", name)
+		assert.Equal(t, c.status, a.Reporter.Report(t.Context(), c.err), "%s: exit code returned by Report", name)
 		assert.Equal(t, name == "stdout", stderr.Len() == 0, "%s: whether Report is silent (it printed %q)", name, stderr.String())
 	}
 }
 
 func TestReportEscapesTheLogOfAServer(t *testing.T) {
 	var stderr strings.Builder
-	a := &App{Shell: &ShellState{}}
-	a.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "up"}
-	a.Report(t.Context(), &localcluster.StartError{Node: 1, Log: []string{"a\x1b[2J"}})
+	a := New(nil, nil, nil, func(string) string { return "" }, nil)
+	a.IO.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "up"}
+	a.Reporter.Report(t.Context(), &localcluster.StartError{Node: 1, Log: []string{"a\x1b[2J"}})
 	assert.Contains(t, stderr.String(), `  a\x1b[2J`, "text printed by Report")
 }
 

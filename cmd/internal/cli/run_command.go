@@ -19,6 +19,19 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
+// Processes configures the child processes of an invocation: jobs, the watchdog and the holder.
+type Processes struct {
+	shell    *ShellState
+	settings *Settings
+	line     *Invocation
+	io       *IO
+	sessions *Sessions
+
+	// The flags of commands that run a child under a lease.
+	Grace   Duration
+	options subprocess.Options
+}
+
 // RunsCommand configures cmd to accept "PATH… -- CMD [ARG…]" and pass both parts to run. most is the maximum
 // number of paths.
 func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Command, paths, argv []string) error) *cobra.Command {
@@ -26,23 +39,23 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		cmd.Annotations = spec.Writes(spec.Znode.OneOrMore(), spec.Program)
 	}
 	cmd.Args = cobra.ArbitraryArgs
-	cmd.ValidArgsFunction = a.CompletePaths(most)
+	cmd.ValidArgsFunction = NewCompleter(a).paths(most)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		paths, argv, err := a.pathsAndCommand(cmd, args, most)
+		paths, argv, err := a.Processes.pathsAndCommand(cmd, args, most)
 		if err != nil {
 			return err
 		}
-		return run(cmd, a.Paths(paths), argv)
+		return run(cmd, a.Shell.Paths(paths), argv)
 	}
 
-	a.RunFlags(cmd, runner.SurvivorsFail)
+	a.Processes.RunFlags(cmd, runner.SurvivorsFail)
 	return cmd
 }
 
 // pathsAndCommand splits args into the paths and the command that follows "--" or -c. The number of paths must be
 // between 1 and most.
-func (a *App) pathsAndCommand(cmd *cobra.Command, args []string, most int) (paths, argv []string, err error) {
+func (p *Processes) pathsAndCommand(cmd *cobra.Command, args []string, most int) (paths, argv []string, err error) {
 	paths, argv, err = CutAtDash(cmd, args)
 	if line := cmd.Flags().Lookup(shellLineFlag); line != nil && line.Changed {
 		if argv != nil {
@@ -51,7 +64,7 @@ func (a *App) pathsAndCommand(cmd *cobra.Command, args []string, most int) (path
 		if len(paths) > 1 { // as in 'lock run /l su app -c LINE', which would run LINE as the caller
 			return nil, nil, UsageErrorf(cmd, "-c was read as a flag of zooctl and %[1]q as a second path, which -c does not allow; if %[1]q begins the command, put -- before it", paths[1])
 		}
-		argv = []string{cmp.Or(a.Shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
+		argv = []string{cmp.Or(p.shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
 	}
 
 	wanted := "PATH"
@@ -104,55 +117,55 @@ const (
 // Child returns a command that runs argv with the environment env and the invocation's streams and signal
 // handling. If the shell is reading a script from stdin, the child gets no stdin, so that it cannot consume
 // the rest of the script.
-func Child(a *App, argv, env []string) runner.Command {
-	env = a.limitPromptDir(env, argv)
+func (p *Processes) Child(argv, env []string) runner.Command {
+	env = p.limitPromptDir(env, argv)
 
 	run := runner.Command{
 		Argv:           argv,
 		Env:            subprocess.WithZooctlOnPath(env),
-		Stdout:         a.Out,
-		Stderr:         a.Err,
-		Grace:          time.Duration(a.Line.Running.Grace),
-		SuspendSignals: a.Shell.signals.Suspend,
-		IgnoreSignals:  a.Shell.isBackgroundJob,
-		JobControl:     !a.Shell.InShell,
-		OnMessage:      a.Notice,
-		OnWarning:      a.Warn,
+		Stdout:         p.io.Out,
+		Stderr:         p.io.Err,
+		Grace:          time.Duration(p.Grace),
+		SuspendSignals: p.shell.signals.Suspend,
+		IgnoreSignals:  p.shell.isBackgroundJob,
+		JobControl:     !p.shell.InShell,
+		OnMessage:      p.io.Notice,
+		OnWarning:      p.io.Warn,
 		SurvivorsHint:  keepLeftovers.With(),
 		CutShortHint:   avoidCutShort.With(),
-		Interrupted:    a.Shell.signals.OnJobInterrupted,
+		Interrupted:    p.shell.signals.OnJobInterrupted,
 		OnGuardKilled:  subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
 
-	if a.Line.cmd != nil && a.Line.cmd.Flags().Lookup("grace") != nil {
+	if p.line.cmd != nil && p.line.cmd.Flags().Lookup("grace") != nil {
 		run.GraceHint = extendGrace.With()
 	}
-	if a.Line.offlineExit != nil {
-		run.OnStart = a.Line.offlineExit.OnJobStart
+	if p.sessions.offlineExit != nil {
+		run.OnStart = p.sessions.offlineExit.OnJobStart
 	}
-	if a.In != NoInput {
-		run.Stdin = a.In
+	if p.io.In != NoInput {
+		run.Stdin = p.io.In
 	}
 
-	a.Line.Running.options.Apply(&run)
-	if a.Line.cmd != nil {
-		applyProcessFlags(a.Line.cmd, &run)
+	p.options.Apply(&run)
+	if p.line.cmd != nil {
+		applyProcessFlags(p.line.cmd, &run)
 	}
 	return run
 }
 
-// ChildCommand returns a [Child] whose environment variables select the ensemble t.
-func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
-	return Child(a, argv, resolverOf(a).ChildEnvironment(t))
+// ChildCommand returns a [Processes.Child] whose environment variables select the ensemble t.
+func (p *Processes) ChildCommand(t *Target, argv []string) runner.Command {
+	return p.Child(argv, p.sessions.resolver().ChildEnvironment(t))
 }
 
 // RunStep runs a child process as one step of a command and returns its exit code. If a signal interrupted
 // the child, RunStep returns an error regardless of the exit code.
-func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err error) {
+func (p *Processes) RunStep(ctx context.Context, run runner.Command) (code int, err error) {
 	var interrupted syscall.Signal
 	run.Interrupted = func(s syscall.Signal) {
 		interrupted = s
-		a.Shell.signals.OnJobInterrupted(s)
+		p.shell.signals.OnJobInterrupted(s)
 	}
 
 	o, err := runner.Run(ctx, run, nil)
@@ -160,7 +173,7 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 		run.Interrupted(sig.Signal)
 	} else if o.Typed || o.CaughtAlone {
 		interrupted = cmp.Or(o.Caught, o.Signal)
-		a.Shell.recordKeyboardSignal(o)
+		p.shell.recordKeyboardSignal(o)
 	}
 
 	if interrupted != 0 {
@@ -171,13 +184,13 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 
 // ChildResult converts the outcome of a child that ran under a lock, permit or leadership at path into the
 // command's error.
-func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, o runner.Outcome, err error) error {
+func (p *Processes) ChildResult(ctx context.Context, cmd *cobra.Command, path string, o runner.Outcome, err error) error {
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
-		a.Shell.signals.OnJobInterrupted(sig.Signal)
+		p.shell.signals.OnJobInterrupted(sig.Signal)
 		return subprocess.Signalled{Signal: sig.Signal}
 	}
 
-	a.Shell.recordKeyboardSignal(o)
+	p.shell.recordKeyboardSignal(o)
 	if o.Lost {
 		return subprocess.LeaseLostError(CommandName(cmd), path, o)
 	}

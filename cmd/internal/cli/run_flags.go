@@ -6,15 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
-
-// runFlags holds the flags of commands that run a child under a lease.
-type runFlags struct {
-	Grace   Duration
-	options subprocess.Options
-}
 
 // leftoversValues holds the values of --leftovers, in the order of the runner.Survivors constants.
 var leftoversValues = []string{"warn", "wait", "kill", "leave", "fail"}
@@ -23,19 +16,19 @@ var leftoversValues = []string{"warn", "wait", "kill", "leave", "fail"}
 type signalScope int
 
 // RunFlags adds the flags of commands that run a child under a lease. leftovers is the default of --leftovers.
-// [App.ChildCommand] applies the flags.
-func (a *App) RunFlags(cmd *cobra.Command, leftovers runner.Survivors) {
-	r, flags := &a.Line.Running, cmd.Flags()
-	r.Grace = Duration(runner.DefaultGrace)
-	flags.Var(&r.Grace, "grace", "`TIME`: the grace period between SIGTERM and SIGKILL; leftover processes also get this long to finish")
-	flags.Var(spec.OneOf(&r.options.OnSuspend, "wait", "stop", "term"), "on-suspend", "`wait|stop|term`: what to do with the job while zooctl cannot confirm that its session is alive")
+// [Processes.ChildCommand] applies the flags.
+func (p *Processes) RunFlags(cmd *cobra.Command, leftovers runner.Survivors) {
+	flags := cmd.Flags()
+	p.Grace = Duration(runner.DefaultGrace)
+	flags.Var(&p.Grace, "grace", "`TIME`: the grace period between SIGTERM and SIGKILL; leftover processes also get this long to finish")
+	flags.Var(spec.OneOf(&p.options.OnSuspend, "wait", "stop", "term"), "on-suspend", "`wait|stop|term`: what to do with the job while zooctl cannot confirm that its session is alive")
 	addLeftoversFlag(cmd, leftovers)
 	flags.Var(spec.OneOf(new(signalScope), "command", "group"), "signal-scope", "`command|group`: which processes receive a forwarded SIGHUP, SIGUSR1 or SIGUSR2")
-	flags.BoolVar(&r.options.NoGuard, "no-guard", false, "do not start the watchdog process that stops the job if zooctl is killed")
-	flags.Var(&r.options.Status, "status-fd", "write a line of JSON to file descriptor `N` for each event: waiting, acquired, suspended, resumed, lost, released")
+	flags.BoolVar(&p.options.NoGuard, "no-guard", false, "do not start the watchdog process that stops the job if zooctl is killed")
+	flags.Var(&p.options.Status, "status-fd", "write a line of JSON to file descriptor `N` for each event: waiting, acquired, suspended, resumed, lost, released")
 }
 
-// LeftoversFlag adds --leftovers to a command that runs a program. [Child] applies it.
+// LeftoversFlag adds --leftovers to a command that runs a program. [Processes.Child] applies it.
 func LeftoversFlag(cmd *cobra.Command) { addLeftoversFlag(cmd, runner.SurvivorsWarn) }
 
 func addLeftoversFlag(cmd *cobra.Command, byDefault runner.Survivors) {
@@ -43,7 +36,7 @@ func addLeftoversFlag(cmd *cobra.Command, byDefault runner.Survivors) {
 }
 
 // applyProcessFlags applies --leftovers and --signal-scope, if cmd has them. Their defaults differ between commands,
-// so they cannot be stored in runFlags, which all commands of the tree share.
+// so they cannot be stored in Processes, which all commands of the tree share.
 func applyProcessFlags(cmd *cobra.Command, run *runner.Command) {
 	if f := cmd.Flags().Lookup("leftovers"); f != nil {
 		run.Survivors = runner.Survivors(slices.Index(leftoversValues, f.Value.String()))
@@ -54,6 +47,6 @@ func applyProcessFlags(cmd *cobra.Command, run *runner.Command) {
 }
 
 // NotifyStatus writes an event about path to --status-fd.
-func (a *App) NotifyStatus(event, path string) {
-	a.Line.Running.options.Status.Write(runner.Event{Event: event, Path: path})
+func (p *Processes) NotifyStatus(event, path string) {
+	p.options.Status.Write(runner.Event{Event: event, Path: path})
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// credentialsOf returns the invocation's credential loader, which prompts on the terminal if there is one.
-func credentialsOf(a *App) *target.Credentials {
-	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: func(line string) { a.ErrorNotice(a.Addressed(line)) }, Typed: promptedSecretCache{a.Shell}}
-	if in, ok := a.In.(*os.File); ok && a.CanPrompt() {
+// credentials returns the invocation's credential loader, which prompts on the terminal if there is one.
+func (s *Sessions) credentials() *target.Credentials {
+	c := &target.Credentials{Getenv: s.shell.Getenv, Notice: func(line string) { s.io.ErrorNotice(s.io.Addressed(line)) }, Typed: promptedSecretCache{s.shell}}
+	if in, ok := s.io.In.(*os.File); ok && s.io.CanPrompt {
 		c.Ask = func(ctx context.Context, prompt string) ([]byte, error) {
-			defer fmt.Fprintln(a.Err)
-			secret, err := input.ReadPassword(ctx, in, func() { fmt.Fprint(a.Err, prompt) })
+			defer fmt.Fprintln(s.io.Err)
+			secret, err := input.ReadPassword(ctx, in, func() { fmt.Fprint(s.io.Err, prompt) })
 			return []byte(secret), err
 		}
 	}
@@ -24,8 +24,8 @@ func credentialsOf(a *App) *target.Credentials {
 }
 
 // Password reads the password of a digest identity from where: @FILE, env:VAR, or "" to ask for it.
-func (a *App) Password(ctx context.Context, user, where string) (string, error) {
-	return credentialsOf(a).Password(ctx, user, where)
+func (s *Sessions) Password(ctx context.Context, user, where string) (string, error) {
+	return s.credentials().Password(ctx, user, where)
 }
 
 // TypedSecrets returns a copy of the secrets entered at prompts, keyed by identity.

@@ -10,94 +10,112 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
+// Sessions resolves the ensemble of an invocation and opens sessions with it. It applies the credentials and
+// timeouts, and reports outages.
+type Sessions struct {
+	shell    *ShellState
+	settings *Settings
+	line     *Invocation
+	io       *IO
+
+	Resolved         *Target // the result of [Sessions.Target]; nil until the first use
+	usesSavedContext bool    // the ensemble comes from 'context use', not from a flag or environment variable
+
+	timeoutUse     *timeoutUse            // nil without --timeout
+	outages        *session.OutageLimiter // shared by all sessions on the Target
+	offlineExit    *subprocess.OfflineExit
+	isService      bool // the command is a long-running service, so it waits for servers indefinitely
+	reportsOutages bool // see [Sessions.ReportOutages]
+}
+
 // Keep returns a source of sessions for work that must survive session expiry, such as a wait, a watch or a
-// job. Use [App.Do] for a single operation. If service is set, the first connection is retried indefinitely,
+// job. Use [Sessions.Do] for a single operation. If service is set, the first connection is retried indefinitely,
 // since a service may start before ZooKeeper. Once connected, a service also waits for a new Kerberos ticket.
 //
 // In a script, Keep prints a notice if the ensemble was selected only by 'context use'.
-func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
-	a.Line.isService = a.Line.isService || service
+func (s *Sessions) Keep(ctx context.Context, service bool) *target.Sessions {
+	s.isService = s.isService || service
 	if service {
 		stderrIsQueued.Store(true)
 	}
-	if _, err := a.Target(ctx); err == nil { // opening the first session reports the error
-		a.noticeSavedContext()
+	if _, err := s.Target(ctx); err == nil { // opening the first session reports the error
+		s.noticeSavedContext()
 	}
 
-	s := a.newSessions()
-	s.WaitsForTicket = service
-	return s
+	source := s.newSessions()
+	source.WaitsForTicket = service
+	return source
 }
 
-func (a *App) newSessions() *target.Sessions {
-	s := &target.Sessions{
-		Config:         func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
-		AllowDeparture: a.allowOfflineExit,
-		WaitLeft:       a.WaitLeft,
-		OnOutage:       a.reportOutage,
-		Loop:           session.Loop[*ops.Conn]{Outages: a.Line.outages},
+func (s *Sessions) newSessions() *target.Sessions {
+	source := &target.Sessions{
+		Config:         func(ctx context.Context) (ops.Config, error) { return s.DialConfig(ctx, ops.DefaultSessionTimeout) },
+		AllowDeparture: s.allowOfflineExit,
+		WaitLeft:       s.line.WaitLeft,
+		OnOutage:       s.reportOutage,
+		Loop:           session.Loop[*ops.Conn]{Outages: s.outages},
 	}
-	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) {
+	source.Dial, source.OnChange = source.OpenForLoop, func(c session.Change) {
 		stderrIsQueued.Store(true)
-		reportSession(a, c)
+		s.reportSession(c)
 	}
-	return s
+	return source
 }
 
 // noticeSavedContext prints a notice if a non-interactive command relies on the ensemble saved by 'context
 // use'.
-func (a *App) noticeSavedContext() {
+func (s *Sessions) noticeSavedContext() {
 	// Not advice: the message mentions 'context use' only as the cause.
-	if a.Line.usesSavedContext && !a.Answerable {
-		a.Notice("using " + a.Line.Target.Label() + ", selected by 'context use'; pass --context in scripts")
-		a.Line.usesSavedContext = false // print the notice only once
+	if s.usesSavedContext && !s.io.CanPrompt {
+		s.io.Notice("using " + s.Resolved.Label() + ", selected by 'context use'; pass --context in scripts")
+		s.usesSavedContext = false // print the notice only once
 	}
 }
 
 // allowOfflineExit registers conn so that the command can exit while no server is reachable.
-func (a *App) allowOfflineExit(conn *ops.Conn) {
-	if a.Line.cmd != nil {
-		a.Line.offlineExit.Watch(a.Line.cmd.Context(), conn)
+func (s *Sessions) allowOfflineExit(conn *ops.Conn) {
+	if s.line.cmd != nil {
+		s.offlineExit.Watch(s.line.cmd.Context(), conn)
 	}
 }
 
 // WorkerSignals prepares the process to run as a queue or pool worker, and sets up two-stage shutdown. The
 // first signal cancels begin, so that the worker starts no new work. A later signal cancels ctx.
-func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
-	if !a.Shell.InShell { // a shell's other commands may need more threads
+func (p *Processes) WorkerSignals() (ctx, begin context.Context, stop func()) {
+	if !p.shell.InShell { // a shell's other commands may need more threads
 		subprocess.UseOneProcessor()
 	}
-	ctx, begin, stop = Signals(a).TwoSteps(a.Line.cmd.Context(), a.Notice)
-	context.AfterFunc(begin, a.Line.offlineExit.Begin)
+	ctx, begin, stop = p.shell.Signals().TwoSteps(p.line.cmd.Context(), p.io.Notice)
+	context.AfterFunc(begin, p.sessions.offlineExit.Begin)
 	return ctx, begin, stop
 }
 
 // reportSession notifies the user and systemd of a change in the connection state.
-func reportSession(a *App, c session.Change) {
+func (s *Sessions) reportSession(c session.Change) {
 	if c.State != session.Connected || c.Outage > 0 {
 		stderrIsQueued.Store(true)
-		a.Notice(c.String())
+		s.io.Notice(c.String())
 	}
 	if c.State == session.Connected {
 		sdnotify.Connected()
-	} else if SpeaksForUnit(a) {
+	} else if s.SpeaksForUnit() {
 		sdnotify.Waiting(c.String())
 	}
 }
 
-// ReportOutages makes the session of [App.Do] report its outages, as the sessions of [App.Keep] do. It is for
+// ReportOutages makes the session of [Sessions.Do] report its outages, as the sessions of [Sessions.Keep] do. It is for
 // long-running commands, and must be called before the session is opened.
-func ReportOutages(a *App) { a.Line.reportsOutages = true }
+func (s *Sessions) ReportOutages() { s.reportsOutages = true }
 
 // reportOutage reports why no server is reachable, at increasing intervals. Called with nil, it reports the end
 // of the outage, even if another session of the invocation has seen its start.
-func (a *App) reportOutage(why error) {
-	if change, ok := a.Line.outages.Observe(why); ok {
-		reportSession(a, change)
+func (s *Sessions) reportOutage(why error) {
+	if change, ok := s.outages.Observe(why); ok {
+		s.reportSession(change)
 	}
 }
 
 // SpeaksForUnit reports whether this invocation should send its state to systemd. That is true for the unit's
 // main process, and for a service even if a start script launched it. A 'lock run' in such a script is only
 // one step and must not mark the unit as ready.
-func SpeaksForUnit(a *App) bool { return a.Line.isService || sdnotify.IsMainProcess() }
+func (s *Sessions) SpeaksForUnit() bool { return s.isService || sdnotify.IsMainProcess() }

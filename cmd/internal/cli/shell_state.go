@@ -9,28 +9,26 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
-	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
 )
 
+// Job is a command running in the background of a shell.
+type Job = subprocess.BackgroundJob
+
 // ShellState is the state shared by all commands of one shell. Only the goroutine that runs the commands
-// accesses it, with two exceptions: Muted is atomic, and completion uses conns and Secrets while a line is
+// accesses it, with two exceptions: Muted is atomic, and completion uses sessions and Secrets while a line is
 // being typed.
 type ShellState struct {
 	Getenv  func(string) string
 	newRoot func(*App) *cobra.Command // builds the command tree for one invocation
 
-	// mu guards conns, sessionKeys, dialFailed and Secrets, which completion reads, too.
-	mu          sync.Mutex
-	conns       map[string]*ops.Conn // open sessions, by target key
-	kerberos    sync.Map             // the *ops.Kerberos of each ensemble, outside a shell
-	sessionKeys map[Ensemble]string  // the key in conns that was last used for each ensemble
-	dialFailed  map[string]bool      // the keys for which the last attempt to open a session failed
-	trace       traceSwitch          // the trace output of conns
-	Secrets     map[string][]byte    // secrets entered at --auth prompts
+	sessions sessionCache
+
+	mu      sync.Mutex        // guards Secrets and exitSignal
+	Secrets map[string][]byte // secrets entered at --auth prompts
 
 	Dir              string   // the working znode, where relative paths start
 	PreviousDir      string   // where 'cd -' goes
@@ -40,12 +38,12 @@ type ShellState struct {
 
 	LastErrorIsJSON atomic.Bool // the latest error was printed as JSON
 
-	// pinnedEnsemble is the ensemble fixed by [App.KeepEnsemble]. It is nil outside a shell and browse.
+	// pinnedEnsemble is the ensemble fixed by [Sessions.KeepEnsemble]. It is nil outside a shell and browse.
 	pinnedEnsemble    *target.PinnedEnsemble
 	reportedFailedEnv atomic.Bool // the user was told that a failed 'cluster env' has selected the ensemble
 
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
-	Background       bool                      // this is a holder process; see [App.InBackground]
+	Background       bool                      // this is a holder process; see [Processes.InBackground]
 	Sources          int                       // depth of nested source commands
 	Script           bool                      // commands are read from stdin
 	MidLine          bool                      // the last output did not end with a newline
@@ -74,14 +72,11 @@ type ShellState struct {
 	// ReadForCompletion, if not nil, runs read for a completion at the prompt. The menu follows every key press, so
 	// it may return the earlier result for the same key.
 	ReadForCompletion func(cmd *cobra.Command, a *App, key string, read func(context.Context, *ops.Conn) ([]string, error)) ([]string, error)
-	// Show overrides how a result is displayed at the prompt. If it is nil or returns false, the result is
-	// printed normally.
-	Show func(ctx context.Context, a *App, v render.View) (bool, error)
 	// Redo reruns a numbered history entry. It is nil whenever Watches is nil.
 	Redo func(cmd *cobra.Command, a *App, number int) error
 	// Opened is called for each new session of an interactive shell, so that the shell can report when the
 	// session is lost.
-	Opened func(a *App, conn *ops.Conn)
+	Opened func(s *Sessions, conn *ops.Conn)
 	// OnWatchSet, if not nil, tells the shell that started this background job that the job's watch is set.
 	OnWatchSet func()
 }
@@ -91,13 +86,36 @@ func (s *ShellState) Close() {
 	s.Jobs.End(s.Jobs.List())
 	s.Watches.Remove(func(watches.Key) bool { return true })
 
-	s.mu.Lock()
-	all := s.conns
-	s.conns = nil
-	s.mu.Unlock()
-	for _, conn := range all {
-		_ = conn.Close() // if Close fails, the session expires
-	}
-
+	s.sessions.close()
 	stderrQueue.Flush(maxFlushTime)
+}
+
+// WithoutProgramName strips a leading "zooctl" in a shell, so that commands can be pasted from a script or
+// the manual.
+func (s *ShellState) WithoutProgramName(words []string) []string {
+	if s.InShell && len(words) > 1 && words[0] == "zooctl" {
+		return words[1:]
+	}
+	return words
+}
+
+// AtPrompt reports whether the command was entered interactively, in a shell or in browse.
+func (s *ShellState) AtPrompt() bool { return s.Interactive && s.Sources == 0 }
+
+// forBackgroundJob returns the state of a background job. The job starts where the shell is, but has its own sessions.
+func (s *ShellState) forBackgroundJob() *ShellState {
+	return &ShellState{
+		isBackgroundJob: true,
+		InShell:         true,
+		Script:          true,
+		Interactive:     s.AtPrompt(),
+		Getenv:          s.Getenv,
+		newRoot:         s.newRoot,
+		Dir:             s.Dir,
+		Ensemble:        s.Ensemble,
+		pinnedEnsemble:  s.pinnedEnsemble,
+		Demo:            s.Demo,
+		Secrets:         s.TypedSecrets(),
+		RunningLine:     s.RunningLine,
+	}
 }

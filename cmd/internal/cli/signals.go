@@ -23,7 +23,7 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 }
 
 // Signals returns the invocation's signal handler.
-func Signals(a *App) *subprocess.Signals { return a.Shell.signals }
+func (s *ShellState) Signals() *subprocess.Signals { return s.signals }
 
 // setExitSignal records a signal to re-raise after the command finishes. An interactive shell keeps running
 // instead. A script re-raises only a real signal, because it also cancels commands itself.

@@ -5,6 +5,8 @@ import (
 	"os"
 
 	"golang.org/x/term"
+
+	"github.com/zooctl/zooctl/internal/zk/selector"
 )
 
 // Streams holds the standard streams of an invocation.
@@ -15,28 +17,36 @@ type Streams struct {
 	CanPrompt bool // In and Err are terminals, so a question can be asked
 }
 
-// Streams returns the invocation's standard streams.
-func (a *App) Streams() Streams {
-	return Streams{In: a.In, Out: a.Out, Err: a.Err, Terminal: a.Terminal, CanPrompt: a.Answerable}
+// IO prints the result and the messages of an invocation, and asks its questions. It never contacts a server.
+type IO struct {
+	shell   *ShellState
+	line    *Invocation
+	timeout *Duration // --timeout, which would run out while the user reads in a pager
+
+	Streams
+
+	// InRedirected is set if zooctl's shell gave the command its own stdin: a pipe, a file or a here-document.
+	InRedirected bool
+
+	Output  string // the output format
+	Quiet   bool   // print errors, but no notices
+	NoPager bool   // never send output to a pager
+
+	result       resultState
+	printedYAML  bool            // a YAML document was printed
+	selectors    *selector.Tally // match counts of the command's patterns and other selectors, or nil
+	errorNotices *pendingNotices // see [IO.ErrorWarning]
 }
 
-// CanPrompt reports whether a question can be asked.
-func (a *App) CanPrompt() bool { return a.Answerable }
-
-// Nested returns an App for commands that run inside this one, such as a shell's commands. It inherits the
-// settings and uses the streams s.
-func (a *App) Nested(s Streams) *App {
-	return &App{
-		In:           s.In,
-		Out:          s.Out,
-		Err:          s.Err,
-		Terminal:     s.Terminal,
-		Answerable:   s.CanPrompt,
-		NoPager:      a.NoPager,
-		InRedirected: a.InRedirected,
-		settings:     a.settings,
-		Line:         a.Line,
-		Shell:        a.Shell,
+// inherited returns the IO of a nested invocation, which has printed nothing yet.
+func (o *IO) inherited() IO {
+	return IO{
+		Streams:      o.Streams,
+		InRedirected: o.InRedirected,
+		Output:       o.Output,
+		Quiet:        o.Quiet,
+		NoPager:      o.NoPager,
+		errorNotices: &pendingNotices{},
 	}
 }
 

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -18,96 +17,93 @@ type (
 	Target = target.Target
 )
 
-// resolverOf returns an ensemble resolver configured from the invocation's flags and shell state.
-func resolverOf(a *App) *target.Resolver {
+// resolver returns an ensemble resolver configured from the invocation's flags and shell state.
+func (s *Sessions) resolver() *target.Resolver {
 	return &target.Resolver{
-		Getenv:         a.Shell.Getenv,
-		Named:          a.Line.Ensemble,
-		Shell:          a.Shell.Ensemble,
-		Pinned:         a.Shell.pinnedEnsemble,
-		Flags:          append(slices.Clip(a.outerFlags), a.Line.boundFlags()),
-		ConnectTimeout: target.Timeout{Value: time.Duration(a.connectTimeout), Given: a.IsSet["connect-timeout"]},
-		SessionTimeout: target.Timeout{Value: time.Duration(a.sessionTimeout), Given: a.IsSet["session-timeout"]},
-		ReadOnly:       a.readOnly,
-		Confirmed:      a.Yes || a.Line.writesConfirmed,
-		PromptDir:      a.promptDir,
+		Getenv:         s.shell.Getenv,
+		Named:          s.line.Ensemble,
+		Shell:          s.shell.Ensemble,
+		Pinned:         s.shell.pinnedEnsemble,
+		Flags:          append(slices.Clip(s.settings.outerFlags), s.line.boundFlags()),
+		ConnectTimeout: target.Timeout{Value: time.Duration(s.settings.connectTimeout), Given: s.settings.IsSet["connect-timeout"]},
+		SessionTimeout: target.Timeout{Value: time.Duration(s.settings.sessionTimeout), Given: s.settings.IsSet["session-timeout"]},
+		ReadOnly:       s.settings.readOnly,
+		Confirmed:      s.settings.Yes || s.line.writesConfirmed,
+		PromptDir:      s.line.promptDir,
 	}
 }
 
-// boundFlags returns the connection flags that this invocation was given, such as --auth, with the ensemble that they
-// belong to. The commands of a shell inherit these flags. If the shell was started for a named ensemble, the flags are
-// bound to it, so that its credentials are not sent to another ensemble after 'use'. Unbound flags apply to every
-// ensemble.
-func (in *invocation) boundFlags() target.BoundFlags {
-	return target.BoundFlags{Settings: explicitConnectionFlags(in.flags), For: in.authFlagsScope}
-}
-
 // Target resolves the invocation's ensemble and caches the result.
-func (a *App) Target(ctx context.Context) (*Target, error) {
-	if a.Line.Target == nil {
-		r := resolverOf(a)
+func (s *Sessions) Target(ctx context.Context) (*Target, error) {
+	if s.Resolved == nil {
+		r := s.resolver()
 		chosen, err := r.Choose()
 		if err != nil {
 			return nil, err
 		}
 
 		// A shell has checked the variables at its start.
-		if !a.Shell.InShell {
+		if !s.shell.InShell {
 			if err := r.CheckConflict(); err != nil {
 				return nil, err
 			}
 		}
 
-		if a.Line.Target, err = r.Resolve(ctx, chosen.Ensemble); err != nil {
-			if chosen.Cluster != "" && chosen.Variable == "ZOOCTL_SERVERS" && !a.Shell.reportedFailedEnv.Swap(true) {
-				a.Notice("a failed cluster env command has selected cluster " + chosen.Cluster + "; unset ZOOCTL_SERVERS to undo that")
+		if s.Resolved, err = r.Resolve(ctx, chosen.Ensemble); err != nil {
+			if chosen.Cluster != "" && chosen.Variable == "ZOOCTL_SERVERS" && !s.shell.reportedFailedEnv.Swap(true) {
+				s.io.Notice("a failed cluster env command has selected cluster " + chosen.Cluster + "; unset ZOOCTL_SERVERS to undo that")
 			}
 			return nil, err
 		}
 
-		a.Line.usesSavedContext, a.Line.outages = chosen.SavedContext, &session.OutageLimiter{}
+		s.usesSavedContext, s.outages = chosen.SavedContext, &session.OutageLimiter{}
 	}
-	return a.Line.Target, nil
+	return s.Resolved, nil
 }
 
 // ChosenEnsemble returns the ensemble selected by flags, the shell, the environment or an earlier command
 // such as 'context use'. It returns the zero value if none is selected.
-func (a *App) ChosenEnsemble() (Ensemble, error) {
-	chosen, err := resolverOf(a).Choose()
+func (s *Sessions) ChosenEnsemble() (Ensemble, error) {
+	chosen, err := s.resolver().Choose()
 	return chosen.Ensemble, err
 }
 
+// NamesEnsemble reports whether the command line itself selects the ensemble.
+func (s *Sessions) NamesEnsemble() bool { return s.line.Ensemble.Count() > 0 }
+
 // EnsembleConflict describes how the environment variables that select the ensemble contradict each other. It
 // returns "" if they agree, or if a flag selects the ensemble.
-func (a *App) EnsembleConflict() string { return resolverOf(a).Conflict() }
+func (s *Sessions) EnsembleConflict() string { return s.resolver().Conflict() }
 
-// CheckEnsembleConflict returns a usage error if there is an [App.EnsembleConflict].
-func (a *App) CheckEnsembleConflict() error { return resolverOf(a).CheckConflict() }
+// CheckEnsembleConflict returns a usage error if there is an [Sessions.EnsembleConflict].
+func (s *Sessions) CheckEnsembleConflict() error { return s.resolver().CheckConflict() }
 
 // NamedEnsemble resolves name as a stored context or, if there is no such context, as a local cluster.
-func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a).NamedEnsemble(name) }
+func (s *Sessions) NamedEnsemble(name string) (Ensemble, error) {
+	return s.resolver().NamedEnsemble(name)
+}
 
 // KeepEnsemble pins the current ensemble for subsequent commands, even if another process changes the
 // default. restore undoes this.
-func (a *App) KeepEnsemble() (restore func()) {
-	ensemble, before := a.Shell.Ensemble, a.Shell.pinnedEnsemble
-	if pinned, named := resolverOf(a).PinChosen(); pinned != nil {
-		a.Shell.pinEnsemble(pinned)
+func (s *Sessions) KeepEnsemble() (restore func()) {
+	ensemble, before := s.shell.Ensemble, s.shell.pinnedEnsemble
+	if pinned, named := s.resolver().PinChosen(); pinned != nil {
+		s.shell.pinEnsemble(pinned)
 		if named {
 			// Authentication and TLS flags do not carry over to another ensemble after 'use'.
-			a.Line.authFlagsScope = pinned.Ensemble
+			s.line.authFlagsScope = pinned.Ensemble
 		}
 	}
-	return func() { a.Shell.Ensemble, a.Shell.pinnedEnsemble = ensemble, before }
+	return func() { s.shell.Ensemble, s.shell.pinnedEnsemble = ensemble, before }
 }
 
 // UseEnsemble switches the shell's subsequent commands to e. If e names servers of a context that the shell has
 // used, the shell keeps that context's safeguards and credentials.
-func (a *App) UseEnsemble(e Ensemble) {
-	pinned, origin := resolverOf(a).PinAsMember(e)
-	a.Shell.pinEnsemble(pinned)
+func (s *Sessions) UseEnsemble(e Ensemble) {
+	pinned, origin := s.resolver().PinAsMember(e)
+	s.shell.pinEnsemble(pinned)
 
-	if origin == nil || !a.atPrompt() || (!origin.ReadOnly && !origin.Protected) {
+	if origin == nil || !s.shell.AtPrompt() || (!origin.ReadOnly && !origin.Protected) {
 		return
 	}
 
@@ -115,7 +111,7 @@ func (a *App) UseEnsemble(e Ensemble) {
 	if origin.ReadOnly {
 		safeguard = "read-only"
 	}
-	a.Notice(fmt.Sprintf("%s belongs to %s and stays %s", e.Servers, origin.Label(), safeguard))
+	s.io.Notice(fmt.Sprintf("%s belongs to %s and stays %s", e.Servers, origin.Label(), safeguard))
 }
 
 func (s *ShellState) pinEnsemble(pinned *target.PinnedEnsemble) {
@@ -129,18 +125,4 @@ func (s *ShellState) isDemo(servers string) bool {
 }
 
 // ShellEnvironment returns the environment for a system shell command that should use ensemble t.
-func (a *App) ShellEnvironment(t *Target) []string { return resolverOf(a).ShellEnvironment(t) }
-
-// InContext returns a copy of a that targets the named context. If the command line selected an ensemble
-// explicitly, its authentication and TLS flags keep applying only to that ensemble.
-func (a *App) InContext(name string) *App {
-	other := onEnsemble(a, Ensemble{Context: name})
-	other.Line.authFlagsScope = cmp.Or(a.Line.authFlagsScope, a.Line.Ensemble)
-	return other
-}
-
-func onEnsemble(a *App, e Ensemble) *App {
-	other := a.Nested(a.Streams())
-	other.Line.Ensemble, other.Line.Target = e, nil
-	return other
-}
+func (s *Sessions) ShellEnvironment(t *Target) []string { return s.resolver().ShellEnvironment(t) }

@@ -28,13 +28,13 @@ type timeoutUse struct {
 type timeoutKey struct{}
 
 // WithTimeout returns ctx, limited by --timeout.
-func (a *App) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	return a.withTimeLeft(ctx, time.Duration(a.timeout))
+func (s *Sessions) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return s.withTimeLeft(ctx, time.Duration(s.settings.timeout))
 }
 
 // withTimeLeft is like WithTimeout for a command that has already spent part of its timeout.
-func (a *App) withTimeLeft(ctx context.Context, left time.Duration) (context.Context, context.CancelFunc) {
-	if use := a.Line.timeoutUse; use != nil {
+func (s *Sessions) withTimeLeft(ctx context.Context, left time.Duration) (context.Context, context.CancelFunc) {
+	if use := s.timeoutUse; use != nil {
 		use.applied.Store(true)
 	}
 	return await.WithOptionalTimeout(context.WithValue(ctx, timeoutKey{}, true), left, failure.ErrTimedOut)
@@ -42,30 +42,30 @@ func (a *App) withTimeLeft(ctx context.Context, left time.Duration) (context.Con
 
 // warnIfTimeoutNotApplied prints a notice if the command is about to contact servers with a context that --timeout
 // does not limit.
-func (a *App) warnIfTimeoutNotApplied(ctx context.Context) {
-	if a.Line.timeoutUse == nil || ctx.Value(timeoutKey{}) != nil {
+func (s *Sessions) warnIfTimeoutNotApplied(ctx context.Context) {
+	if s.timeoutUse == nil || ctx.Value(timeoutKey{}) != nil {
 		return
 	}
 
 	// A user who gave a worker both flags has not mistaken --timeout for --limit.
-	if cmd := a.Line.cmd; !isWorker(cmd) || !cmd.Flags().Changed("limit") {
-		a.warnOfIgnoredTimeout()
+	if cmd := s.line.cmd; !isWorker(cmd) || !cmd.Flags().Changed("limit") {
+		s.warnOfIgnoredTimeout()
 	}
 }
 
 // warnIfTimeoutExceeded prints a notice if the command never applied --timeout and took longer than that.
-func (a *App) warnIfTimeoutExceeded() {
-	if use := a.Line.timeoutUse; use != nil && !use.applied.Load() && time.Since(a.Line.startedAt) > time.Duration(a.timeout) {
-		a.warnOfIgnoredTimeout()
+func (s *Sessions) warnIfTimeoutExceeded() {
+	if use := s.timeoutUse; use != nil && !use.applied.Load() && time.Since(s.line.startedAt) > time.Duration(s.settings.timeout) {
+		s.warnOfIgnoredTimeout()
 	}
 }
 
 // warnOfIgnoredTimeout prints the notice at most once, with the flag that the user probably meant.
-func (a *App) warnOfIgnoredTimeout() {
-	cmd := a.Line.cmd
-	use := a.Line.timeoutUse
-	limit := time.Duration(a.timeout)
-	isShell := a.Shell.InShell && !use.inShell // a shell applies the timeout to each of its lines
+func (s *Sessions) warnOfIgnoredTimeout() {
+	cmd := s.line.cmd
+	use := s.timeoutUse
+	limit := time.Duration(s.settings.timeout)
+	isShell := s.shell.InShell && !use.inShell // a shell applies the timeout to each of its lines
 	if isShell || use.warned.Swap(true) {
 		return
 	}
@@ -74,13 +74,13 @@ func (a *App) warnOfIgnoredTimeout() {
 	case flags.Changed("sweep"): // a sweep applies --timeout to each of its runs
 	// In flock(1), --timeout limits the wait.
 	case spec.HasWaitFlag(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"):
-		a.ErrorNotice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
+		s.io.ErrorNotice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
 	case isWorker(cmd) && !flags.Changed("limit"): // in GNU parallel, --timeout limits each job
-		a.ErrorNotice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))
+		s.io.ErrorNotice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))
 	case spec.Has(cmd, spec.Watches) && flags.Lookup("for") != nil:
-		a.ErrorNotice(CommandName(cmd) + ": --timeout does not end a watch; --for TIME does")
+		s.io.ErrorNotice(CommandName(cmd) + ": --timeout does not end a watch; --for TIME does")
 	default:
-		a.ErrorNotice(CommandName(cmd) + ": --timeout does not limit how long this command runs")
+		s.io.ErrorNotice(CommandName(cmd) + ": --timeout does not limit how long this command runs")
 	}
 }
 
@@ -110,10 +110,10 @@ func explainInterruption(ctx context.Context, cmd *cobra.Command, err error) err
 
 // retryWithinTimeout shortens limit, the time for which a command retries unavailable servers, so that the retries
 // end before --timeout. The command then reports the unavailable servers rather than a timeout.
-func (a *App) retryWithinTimeout(limit time.Duration) time.Duration {
+func (s *Sessions) retryWithinTimeout(limit time.Duration) time.Duration {
 	const margin = 2 * time.Second // for loading credentials and resolving host names
-	switch left := time.Duration(a.timeout) - margin; {
-	case a.timeout == 0:
+	switch left := time.Duration(s.settings.timeout) - margin; {
+	case s.settings.timeout == 0:
 		return limit
 	case left < ops.DefaultConnectTimeout: // Dial cannot retry for less than that
 		return 0

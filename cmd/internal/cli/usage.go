@@ -45,9 +45,10 @@ func CommandName(cmd *cobra.Command) string {
 
 // Command looks up the command that words invoke, falling back to the root command. The result is for
 // inspection and must not be run.
-func (a App) Command(words []string) *cobra.Command {
-	a.Line.Words = words
-	return guess.Read(a.Shell.newRoot(&a), words).Command
+func (a *App) Command(words []string) *cobra.Command {
+	scratch := a.Clone()
+	scratch.Line.Words = words
+	return guess.Read(a.Shell.newRoot(scratch), words).Command
 }
 
 // checkArgCount compares the number of arguments with the declaration, unless cmd checks that itself.

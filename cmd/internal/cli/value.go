@@ -38,7 +38,7 @@ func (v *Value) IsStdin(args []string) bool {
 // without reading all of it.
 func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (data []byte, given bool, err error) {
 	byFile := cmd.Flags().Changed("file")
-	limit, err := a.maxRequestSize(cmd.Context())
+	limit, err := a.Sessions.maxRequestSize(cmd.Context())
 	if err != nil {
 		return nil, false, err
 	}
@@ -47,7 +47,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	case byFile && len(args) > 0:
 		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
 	case v.IsStdin(args):
-		data, err = readLimited(input.Reader(cmd.Context(), a.In), limit)
+		data, err = readLimited(input.Reader(cmd.Context(), a.IO.In), limit)
 		return data, true, v.wrapError(cmd, path, err)
 	case byFile:
 		f, err := input.Open(cmd.Context(), v.File)
@@ -55,37 +55,37 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 			defer f.Close()
 			data, err = readLimited(input.Reader(cmd.Context(), f), limit)
 		}
-		a.warnOfUTF16(cmd, path, data)
+		a.IO.warnOfUTF16(cmd, path, data)
 		return data, true, v.wrapError(cmd, path, FileError("file", v.File, err))
 	case len(args) == 0:
 		return nil, false, nil
 	}
-	return []byte(args[0]), true, a.checkAtFileValue(cmd, path, args[0])
+	return []byte(args[0]), true, a.IO.checkAtFileValue(cmd, path, args[0])
 }
 
 // warnOfUTF16 warns if data looks like the UTF-16 that Windows PowerShell's ">" writes. Values are raw bytes,
 // so the data is not converted.
-func (a *App) warnOfUTF16(cmd *cobra.Command, path string, data []byte) {
+func (o *IO) warnOfUTF16(cmd *cobra.Command, path string, data []byte) {
 	if bytes.HasPrefix(data, []byte("\xff\xfe")) && bytes.HasSuffix(data, []byte("\r\x00\n\x00")) {
-		a.Warn(Label(CommandName(cmd), path) + "the file is UTF-16, as PowerShell's > writes it, and is stored without conversion; most readers of a znode expect UTF-8")
+		o.Warn(Label(CommandName(cmd), path) + "the file is UTF-16, as PowerShell's > writes it, and is stored without conversion; most readers of a znode expect UTF-8")
 	}
 }
 
 // checkAtFileValue rejects a value of the form @FILE or <FILE if that file exists, since the user probably meant
 // --file. A script may intend the literal text, so it only gets a warning.
-func (a *App) checkAtFileValue(cmd *cobra.Command, path, value string) error {
+func (o *IO) checkAtFileValue(cmd *cobra.Command, path, value string) error {
 	if !strings.HasPrefix(value, "@") && !strings.HasPrefix(value, "<") {
 		return nil
 	}
 
 	name := value[1:]
-	if info, err := os.Stat(a.LocalPath(name)); err != nil || !info.Mode().IsRegular() {
+	if info, err := os.Stat(o.shell.LocalPath(name)); err != nil || !info.Mode().IsRegular() {
 		return nil //nolint:nilerr // without such a file it is text
 	}
 
 	reason, hint := "the value "+value+" is literal text, not a file reference", "--file "+shellquote.Word(name)+" reads the file"
-	if !a.CanPrompt() {
-		a.Warn(Label(CommandName(cmd), path) + reason + "; " + hint)
+	if !o.CanPrompt {
+		o.Warn(Label(CommandName(cmd), path) + reason + "; " + hint)
 		return nil
 	}
 	return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: hint + "; - takes the text from stdin"}}
@@ -99,8 +99,8 @@ func (v *Value) wrapError(cmd *cobra.Command, path string, err error) error {
 }
 
 // maxRequestSize returns the size of the largest request that the servers accept.
-func (a *App) maxRequestSize(ctx context.Context) (int, error) {
-	t, err := a.Target(ctx)
+func (s *Sessions) maxRequestSize(ctx context.Context) (int, error) {
+	t, err := s.Target(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -108,9 +108,9 @@ func (a *App) maxRequestSize(ctx context.Context) (int, error) {
 }
 
 // MaxValue returns the size limit for a value read from a file. It works even if no ensemble can be resolved.
-func (a *App) MaxValue(ctx context.Context) int {
-	limit, _ := a.maxRequestSize(ctx) // a command that needs the ensemble fails when it connects
-	return max(limit, int(a.maxBuffer), ops.MaxRequest)
+func (s *Sessions) MaxValue(ctx context.Context) int {
+	limit, _ := s.maxRequestSize(ctx) // a command that needs the ensemble fails when it connects
+	return max(limit, int(s.settings.maxBuffer), ops.MaxRequest)
 }
 
 // readLimited reads all of r and fails if it exceeds limit bytes.
@@ -125,12 +125,12 @@ func readLimited(r io.Reader, limit int) ([]byte, error) {
 // OwnerOf formats the session ID that owns an ephemeral znode, or "-" for other znodes.
 func OwnerOf(s *ops.Stat) string { return display.Owner(s) }
 
-// pathResult is the JSON and YAML output of [App.PrintPath].
+// pathResult is the JSON and YAML output of [IO.PrintPath].
 type pathResult struct {
 	Path string `json:"path"`
 }
 
 // PrintPath shows the path of a znode.
-func (a *App) PrintPath(path string) error {
-	return a.Print(render.Text{Text: path, Value: pathResult{path}})
+func (o *IO) PrintPath(path string) error {
+	return o.Print(render.Text{Text: path, Value: pathResult{path}})
 }

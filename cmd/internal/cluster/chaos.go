@@ -86,15 +86,15 @@ func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Clust
 	if canPartition {
 		kinds = "killed, paused or cut off"
 	}
-	a.Notice(fmt.Sprintf("--chaos=%d: while the command runs, random servers are %s, but never a majority at once", f.seed, kinds))
+	a.IO.Notice(fmt.Sprintf("--chaos=%d: while the command runs, random servers are %s, but never a majority at once", f.seed, kinds))
 
 	run := chaos.Start(ctx, c, status, chaos.Schedule(f.seed, chaos.Minority(len(status.Servers), canPartition)))
 	return func() *chaos.Report {
 		report := run.Stop()
 		if report.Err != nil {
-			fmt.Fprintf(a.Err, "zooctl: --chaos=%d stopped early: %s\n", f.seed, render.Escape(report.Err.Error()))
+			fmt.Fprintf(a.IO.Err, "zooctl: --chaos=%d stopped early: %s\n", f.seed, render.Escape(report.Err.Error()))
 		}
-		a.Notice(fmt.Sprintf("--chaos=%d: injected faults: %d, leader elections: %d", f.seed, report.Faults, report.Elections))
+		a.IO.Notice(fmt.Sprintf("--chaos=%d: injected faults: %d, leader elections: %d", f.seed, report.Faults, report.Elections))
 		return &report
 	}
 }
@@ -115,7 +115,7 @@ func printChaosReport(a *cli.App, report *chaos.Report, logDir, reproLine string
 		heading = "the last faults and elections (see chaos.log in that directory for the rest):"
 		lines = lines[len(lines)-maxShownEvents:]
 	}
-	fmt.Fprintf(a.Err, "%s\n%sto repeat the schedule:\n  %s\n", heading, strings.Join(lines, ""), reproLine)
+	fmt.Fprintf(a.IO.Err, "%s\n%sto repeat the schedule:\n  %s\n", heading, strings.Join(lines, ""), reproLine)
 }
 
 // reproCommand returns a shell command that reproduces this run, including its seed. It omits the global

@@ -35,7 +35,7 @@ type clusterSelection struct {
 
 func (s clusterSelection) warnOfConflict(a *cli.App) {
 	if s.conflict != "" {
-		a.ErrorWarning(s.conflict + "; using cluster " + s.name)
+		a.IO.ErrorWarning(s.conflict + "; using cluster " + s.name)
 	}
 }
 
@@ -52,7 +52,7 @@ func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 
 	chosen, err := selectClusterByEnsemble(a)
 	// A missing cluster has its own error.
-	if conflict := a.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) {
+	if conflict := a.Sessions.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) {
 		// These commands cannot act on a remote ensemble, so only another local cluster makes the target ambiguous.
 		chosen.conflict = conflict
 		if chosen.guessReason != "" || target.ConflictsWithLocalCluster(a.Shell.Getenv) {
@@ -63,7 +63,7 @@ func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 }
 
 func selectClusterByEnsemble(a *cli.App) (clusterSelection, error) {
-	c, err := a.ChosenEnsemble()
+	c, err := a.Sessions.ChosenEnsemble()
 	switch {
 	case err == nil && c.Cluster != "" && hasEmptyClusterEnvVar(a):
 		return clusterSelection{name: c.Cluster, guessReason: "ZOOCTL_CLUSTER is set, but empty"}, nil
@@ -75,7 +75,7 @@ func selectClusterByEnsemble(a *cli.App) (clusterSelection, error) {
 		return selectClusterByContext(a, c.Context)
 	}
 
-	former, err := a.Dirs().Former()
+	former, err := a.Shell.Dirs().Former()
 	// If the default cluster was used last, it may have kept its data.
 	if former == localcluster.DefaultName && !a.Shell.InShell {
 		return clusterSelection{name: former}, err
@@ -93,11 +93,11 @@ func hasEmptyClusterEnvVar(a *cli.App) bool {
 // selectClusterByContext returns the local cluster that corresponds to a context (a named set of connection
 // settings).
 func selectClusterByContext(a *cli.App, name string) (clusterSelection, error) {
-	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
+	if named, _ := a.Sessions.NamedEnsemble(name); named.Cluster != "" {
 		return clusterSelection{name: named.Cluster}, nil
 	}
 
-	settings, _ := a.Dirs().Context(name) // an unreadable context has no servers
+	settings, _ := a.Shell.Dirs().Context(name) // an unreadable context has no servers
 	cluster, _ := clusterWithServers(strings.Join(settings.Servers, ","))
 	isFlag := a.Line.Ensemble.Context != ""
 	switch {
@@ -209,7 +209,7 @@ func onUnambiguousCluster(a *cli.App, cmd *cobra.Command, args []string, f clust
 // runClusterFunc runs f on c within --timeout, unless opening the cluster failed with openErr. It adds the
 // command, the cluster name and a hint to any error.
 func runClusterFunc(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name string, openErr error, f clusterFunc) error {
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	err := openErr
@@ -224,5 +224,5 @@ func runClusterFunc(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, nam
 	case errors.Is(err, localcluster.ErrNoSession):
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: listSessions.With(name)}
 	}
-	return a.ClusterError(ctx, cmd, name, err)
+	return cli.ClusterError(ctx, cmd, name, err)
 }

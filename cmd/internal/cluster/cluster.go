@@ -85,9 +85,9 @@ func serverStateCell(s string) render.State {
 // in zooctl's shell, it switches that shell to the cluster too.
 func setCurrentCluster(a *cli.App, name string) error {
 	if a.Shell.InShell {
-		a.UseEnsemble(cli.Ensemble{Cluster: name})
+		a.Sessions.UseEnsemble(cli.Ensemble{Cluster: name})
 	}
-	return a.Dirs().Choose(config.Choice{Cluster: name})
+	return a.Shell.Dirs().Choose(config.Choice{Cluster: name})
 }
 
 // newNodeCommand sets up cmd to apply act to the servers that its arguments select.
@@ -108,6 +108,6 @@ func printNodes(a *cli.App, act func(*localcluster.Cluster, context.Context) (lo
 		if err != nil {
 			return err
 		}
-		return a.Print(nodeTable(status))
+		return a.IO.Print(nodeTable(status))
 	}
 }

@@ -40,13 +40,13 @@ docs/reference/control-protocol.md describes their replies.`,
 				return cli.UsageErrorf(cmd, "this command starts its own ensembles and cannot be used with --servers, --cluster or --context")
 			}
 
-			seeds := locationflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.Err, Err: a.Err}), cmd)
-			out := a.Out
-			if a.Terminal {
+			seeds := locationflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.IO.Err, Err: a.IO.Err}), cmd)
+			out := a.IO.Out
+			if a.IO.Terminal {
 				out = render.JSONWriter(out)
 			}
 
-			return control.Serve(cmd.Context(), a.Input(), out, control.Options{
+			return control.Serve(cmd.Context(), a.IO.Input(), out, control.Options{
 				Getenv:    a.Shell.Getenv,
 				Records:   trace.JSON,
 				Variables: append([]string{"ZOOCTL_SERVERS"}, connectionStringEnvVars...),

@@ -36,7 +36,7 @@ fail until you specify or select another ensemble.`,
 		Example: `  zooctl cluster down
   zooctl cluster down --all`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
-		ValidArgsFunction: a.CompleteClusters,
+		ValidArgsFunction: cli.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return f.run(a, cmd, args)
 		},
@@ -77,7 +77,7 @@ func (f *clusterDownFlags) takeAllDown(a *cli.App, cmd *cobra.Command, args []st
 		return cli.UsageErrorf(cmd, "--all cannot be used with --cluster")
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	list, err := localcluster.List(ctx)
@@ -86,7 +86,7 @@ func (f *clusterDownFlags) takeAllDown(a *cli.App, cmd *cobra.Command, args []st
 		if e == nil {
 			e = takeClusterDown(ctx, a, c, s.Name, f.keepData)
 		}
-		err = errors.Join(err, a.ClusterError(ctx, cmd, s.Name, e))
+		err = errors.Join(err, cli.ClusterError(ctx, cmd, s.Name, e))
 	}
 	return err
 }
@@ -127,8 +127,8 @@ func describeRivalCluster(a *cli.App, c *localcluster.Cluster, name string) stri
 	}
 
 	// An unreadable choice names no cluster.
-	current, _ := a.Dirs().Current()
-	former, _ := a.Dirs().Former()
+	current, _ := a.Shell.Dirs().Current()
+	former, _ := a.Shell.Dirs().Former()
 	last := cmp.Or(unselectedSinceLastChoice(a, c), current.Cluster, former, name)
 	if last != name {
 		return "cluster " + last + " was used last"
@@ -145,14 +145,14 @@ func takeClusterDown(ctx context.Context, a *cli.App, c *localcluster.Cluster, n
 	if keepData {
 		end = "its data is kept"
 	}
-	fmt.Fprintf(a.Err, "cluster %s is down; %s\n", name, end)
+	fmt.Fprintf(a.IO.Err, "cluster %s is down; %s\n", name, end)
 
 	if a.Shell.Ensemble.Cluster == name {
 		a.Shell.Ensemble = cli.Ensemble{}
 	}
-	current, err := a.Dirs().Current()
+	current, err := a.Shell.Dirs().Current()
 	if err != nil || current.Cluster != name {
 		return err
 	}
-	return a.Dirs().Retire(name)
+	return a.Shell.Dirs().Retire(name)
 }

@@ -39,7 +39,7 @@ JSON output contains the servers both as a list and as a connection string.`,
   eval "$(zooctl cluster env dev -o env)"
   zooctl cluster env -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.ExportsCluster, spec.Formats(render.FormatEnv)),
-		ValidArgsFunction: a.CompleteClusters,
+		ValidArgsFunction: cli.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 				s, err := c.Status(ctx)
@@ -53,13 +53,13 @@ JSON output contains the servers both as a list and as a connection string.`,
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
 				switch {
-				case display.IsTextOrTable(a.Output):
+				case display.IsTextOrTable(a.IO.Output):
 					target.RecordOverrides(c, target.OverrideMarkers(a.Shell.Getenv, cli.Ensemble{Servers: connect}))
-				case a.Output == render.FormatEnv: // it prints its markers
+				case a.IO.Output == render.FormatEnv: // it prints its markers
 					target.RecordOverrides(c, nil)
 				}
 
-				return a.Print(withEnvVariables(a, view, s))
+				return a.IO.Print(withEnvVariables(a, view, s))
 			})
 		},
 	}

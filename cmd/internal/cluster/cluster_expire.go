@@ -63,7 +63,7 @@ func (f *sessionFlags) run(a *cli.App, cmd *cobra.Command, args []string, act se
 		var err error
 		switch {
 		case f.path != "":
-			if session, err = c.OwnerOf(ctx, a.Path(f.path)); err != nil {
+			if session, err = c.OwnerOf(ctx, a.Shell.Path(f.path)); err != nil {
 				return err
 			}
 		case !*f.all:

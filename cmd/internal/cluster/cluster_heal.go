@@ -19,7 +19,7 @@ running servers. If there is no quorum, it waits only until the servers respond.
 		Example: `  zooctl cluster heal
   zooctl cluster heal dev -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
-		ValidArgsFunction: a.CompleteClusters,
+		ValidArgsFunction: cli.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onUnambiguousCluster(a, cmd, args, printNodes(a, (*localcluster.Cluster).Heal))
 		},

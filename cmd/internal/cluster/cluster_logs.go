@@ -31,7 +31,7 @@ or all, use --cluster.`,
 		Annotations: spec.LocalCluster(spec.Word.ZeroOrMore()),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 			servers, directive := completeNodes(a)(cmd, args, word)
-			clusters, _ := a.CompleteClusters(cmd, args, word)
+			clusters, _ := cli.CompleteClusters(cmd, args, word)
 			return append(servers, clusters...), directive
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -42,15 +42,15 @@ or all, use --cluster.`,
 
 			c, chosen, err := openCluster(a, name)
 			if err != nil {
-				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
+				return cli.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
 			ids, err := selectedServerIDs(cmd, c, args)
 			if err != nil {
-				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
+				return cli.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
 
 			type line = localcluster.LogLine
-			return a.Print(render.Stream[line]{
+			return a.IO.Print(render.Stream[line]{
 				Events: c.Logs(cmd.Context(), ids, follow),
 				Columns: []render.Column[line]{
 					{Name: "server", Cell: func(l line) any { return l.Server }},

@@ -61,7 +61,7 @@ func runClusterLs(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	current, err := a.Dirs().Current()
+	current, err := a.Shell.Dirs().Current()
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func runClusterLs(a *cli.App, cmd *cobra.Command) error {
 		rows[i] = status{s, clusterStateCell(s).Word}
 	}
 
-	return a.Print(render.Table[status]{
+	return a.IO.Print(render.Table[status]{
 		Rows: render.Rows(rows),
 		Columns: []render.Column[status]{
 			{Name: "name", Cell: func(s status) any { return s.Name }},
@@ -89,7 +89,7 @@ func runClusterLs(a *cli.App, cmd *cobra.Command) error {
 			{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
 			// Hide the age in piped output unless -o wide is given, because scripts expect the servers in
 			// the last column.
-			{Name: "age", Wide: !a.Terminal, Cell: func(s status) any { return render.Age(s.Created) }},
+			{Name: "age", Wide: !a.IO.Terminal, Cell: func(s status) any { return render.Age(s.Created) }},
 		},
 	})
 }

@@ -125,12 +125,12 @@ func (f *clusterRunFlags) run(a *cli.App, cmd *cobra.Command, args []string) err
 // it saves the server logs first.
 func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, faults *chaosFlag, argv []string) error {
 	ctx := cmd.Context()
-	run := cli.Child(a, argv, withContainerInterval(os.Environ(), clusterSpec))
+	run := a.Processes.Child(argv, withContainerInterval(os.Environ(), clusterSpec))
 	if a.Shell.Script {
 		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
 	if err := run.Check(); err != nil {
-		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
+		return a.Processes.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
 
 	c, status, err := startSeeded(cmd, a, clusterSpec)
@@ -146,7 +146,7 @@ func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.S
 
 	if err != nil || o.Code != 0 {
 		if err == nil {
-			a.Notice(fmt.Sprintf("cluster run: the command failed with exit code %d", o.Code))
+			a.IO.Notice(fmt.Sprintf("cluster run: the command failed with exit code %d", o.Code))
 		}
 		logDir := saveServerLogs(a, c)
 		if report != nil {
@@ -155,9 +155,9 @@ func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.S
 	}
 
 	if failed := shutDown(ctx, c); failed != nil {
-		a.Notice("the temporary ensemble did not shut down cleanly: " + failed.Error())
+		a.IO.Notice("the temporary ensemble did not shut down cleanly: " + failed.Error())
 	}
-	return a.ChildResult(ctx, cmd, "", o, err)
+	return a.Processes.ChildResult(ctx, cmd, "", o, err)
 }
 
 // shutDown removes an ensemble, even if ctx is already cancelled.
@@ -170,7 +170,7 @@ func shutDown(ctx context.Context, c *localcluster.Cluster) error {
 // startSeeded starts an ensemble as startAttached does, and fills it with the initial znodes from --seed. The
 // start is limited by --timeout.
 func startSeeded(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 	source, err := locationflags.OpenSeed(ctx, a, cmd, &clusterSpec)
 	if err != nil {
@@ -188,7 +188,7 @@ func startAttached(ctx context.Context, cmd *cobra.Command, a *cli.App, clusterS
 		c, status, err = localcluster.Temporary(ctx, clusterSpec)
 	}
 	if err != nil {
-		return nil, status, a.ClusterError(ctx, cmd, "", err)
+		return nil, status, cli.ClusterError(ctx, cmd, "", err)
 	}
 	return c, status, nil
 }
@@ -225,9 +225,9 @@ func saveServerLogs(a *cli.App, c *localcluster.Cluster) string {
 		err = c.CopyLogs(dir)
 	}
 	if err != nil {
-		a.Notice("cannot save the server logs: " + err.Error())
+		a.IO.Notice("cannot save the server logs: " + err.Error())
 		return ""
 	}
-	fmt.Fprintf(a.Err, "the logs of the servers are in %s\n", render.Escape(dir))
+	fmt.Fprintf(a.IO.Err, "the logs of the servers are in %s\n", render.Escape(dir))
 	return dir
 }

@@ -21,7 +21,7 @@ killed and dead (exited unexpectedly).`,
 		Example: `  zooctl cluster status
   zooctl cluster status dev -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
-		ValidArgsFunction: a.CompleteClusters,
+		ValidArgsFunction: cli.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, printNodes(a, (*localcluster.Cluster).Status))
 		},

@@ -58,7 +58,7 @@ cluster fails to start, the printed code makes your script exit.`,
   # Give each parallel job its own cluster.
   eval "$(zooctl cluster up --unique -o env)"; make test; zooctl cluster down`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
-		ValidArgsFunction: a.CompleteClusters,
+		ValidArgsFunction: cli.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return f.run(a, cmd, args)
 		},
@@ -80,7 +80,7 @@ func (f *clusterUpFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 		return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", f.cluster.Size)
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	source, err := locationflags.OpenSeed(ctx, a, cmd, &f.cluster)
@@ -101,7 +101,7 @@ func (f *clusterUpFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 	if err == nil && !f.unique { // parallel jobs must not change each other's current cluster
 		err = setCurrentCluster(a, f.cluster.Name)
 	}
-	if err == nil && f.unique && a.Output != render.FormatEnv {
+	if err == nil && f.unique && a.IO.Output != render.FormatEnv {
 		err = markUnselected(status)
 	}
 
@@ -109,11 +109,11 @@ func (f *clusterUpFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: f.cluster.Name, Err: err, Hint: movePorts.With(f.cluster.Name)}
 	}
 	if err != nil {
-		return a.ClusterError(ctx, cmd, f.cluster.Name, err)
+		return cli.ClusterError(ctx, cmd, f.cluster.Name, err)
 	}
 
 	if source.Skipped() {
-		a.Notice(fmt.Sprintf("cluster %s was already seeded from the same content, and keeps its current data", status.Name))
+		a.IO.Notice(fmt.Sprintf("cluster %s was already seeded from the same content, and keeps its current data", status.Name))
 	}
 	return f.report(a, status, wasRunning)
 }
@@ -142,32 +142,32 @@ func (f *clusterUpFlags) chooseName(a *cli.App, cmd *cobra.Command, args []strin
 func (f *clusterUpFlags) report(a *cli.App, status localcluster.Status, wasRunning bool) error {
 	printClusterReady(a, status, wasRunning, !f.unique)
 	if os.Getpid() == 1 && !a.Shell.InShell {
-		a.Warn("warning: zooctl is PID 1, so the container stops and the servers are killed when this command exits; " + stayInForeground.With())
+		a.IO.Warn("warning: zooctl is PID 1, so the container stops and the servers are killed when this command exits; " + stayInForeground.With())
 	}
 	if f.cluster.Dist != "" && status.Engine != "apache" {
-		a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", f.cluster.Name, status.Engine))
+		a.IO.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", f.cluster.Name, status.Engine))
 	}
 
 	view := nodeTable(status)
 	if f.unique {
 		view = render.Text{Text: f.cluster.Name, Value: status}
 	}
-	return a.Print(withEnvVariables(a, view, status))
+	return a.IO.Print(withEnvVariables(a, view, status))
 }
 
 // printClusterReady prints that a cluster is ready, and whether it has become the current ensemble.
 func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bool) {
 	switch {
 	case !canFormQuorum(s) || (wasRunning && !hasLeader(s)):
-		a.Warn(fmt.Sprintf("warning: cluster %s is running, but has no quorum and cannot serve clients; %s", s.Name, healCluster.With(s.Name)))
+		a.IO.Warn(fmt.Sprintf("warning: cluster %s is running, but has no quorum and cannot serve clients; %s", s.Name, healCluster.With(s.Name)))
 	case wasRunning:
-		fmt.Fprintf(a.Err, "cluster %s is up already\n", s.Name)
+		fmt.Fprintf(a.IO.Err, "cluster %s is up already\n", s.Name)
 	default:
-		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
+		fmt.Fprintf(a.IO.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
 	}
 
 	if current {
-		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: s.Name}))
+		fmt.Fprintf(a.IO.Err, "cluster %s is now the current ensemble%s\n", s.Name, target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: s.Name}))
 	}
 	warnIfExposed(a, s)
 }

@@ -19,12 +19,12 @@ func newClusterUse(a *cli.App) *cobra.Command {
 		Example: `  zooctl cluster use dev
   zooctl cluster use test && zooctl ls /`,
 		Annotations:       spec.LocalCluster(spec.Word),
-		ValidArgsFunction: a.CompleteClusters,
+		ValidArgsFunction: cli.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(context.Context, *localcluster.Cluster, string) error {
 				err := setCurrentCluster(a, args[0])
 				if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: args[0]}); err == nil && override != "" {
-					a.Notice("the default is now cluster " + args[0] + override)
+					a.IO.Notice("the default is now cluster " + args[0] + override)
 				}
 				return err
 			})

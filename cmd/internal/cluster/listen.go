@@ -20,5 +20,5 @@ func warnIfExposed(a *cli.App, s localcluster.Status) {
 	if ip.IsUnspecified() {
 		where = "every address of this machine"
 	}
-	fmt.Fprintf(a.Err, "zooctl: warning: the client ports are open on %s, and need no password; containers connect to %s\n", where, strings.Join(s.Servers, ","))
+	fmt.Fprintf(a.IO.Err, "zooctl: warning: the client ports are open on %s, and need no password; containers connect to %s\n", where, strings.Join(s.Servers, ","))
 }

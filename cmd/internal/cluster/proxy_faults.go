@@ -20,25 +20,25 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 	for _, t := range report.Tallies {
 		text := "--fault '" + t.Rule.Text + "' " + t.String()
 		if t.HasFired() {
-			r.app.Notice(text)
+			r.app.IO.Notice(text)
 			continue
 		}
 
 		if t.Matched == 0 {
 			text += r.whyNoMatch(t.Rule)
 		}
-		r.app.Warn(text) // warn, because the run has not tested this fault even if it passed
+		r.app.IO.Warn(text) // warn, because the run has not tested this fault even if it passed
 		if r.mustFire(t.Rule) {
 			unfiredErr = cli.Exit(exit.No)
 		}
 	}
 
 	if failed != nil && report.Total > 0 {
-		r.app.Warn("the command failed after the proxy injected the faults that are listed below")
-		fmt.Fprintf(r.app.Err, "%sto repeat them:\n  %s\n", formatFaults(report), r.reproCommand(failed))
+		r.app.IO.Warn("the command failed after the proxy injected the faults that are listed below")
+		fmt.Fprintf(r.app.IO.Err, "%sto repeat them:\n  %s\n", formatFaults(report), r.reproCommand(failed))
 	}
 	if failed == nil && unfiredErr != nil {
-		r.app.Warn("the run fails, because at least one --fault rule has never fired; to allow that, pass --require-faults=false")
+		r.app.IO.Warn("the run fails, because at least one --fault rule has never fired; to allow that, pass --require-faults=false")
 	}
 	return unfiredErr
 }

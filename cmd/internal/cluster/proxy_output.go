@@ -36,23 +36,23 @@ type proxyOutput struct {
 }
 
 func openProxyOutput(ctx context.Context, a *cli.App, flags *proxyFlags, hasCommand bool) (*proxyOutput, error) {
-	o := &proxyOutput{console: render.Printer{Out: a.Out, Terminal: a.Terminal, Format: a.Output}}
+	o := &proxyOutput{console: render.Printer{Out: a.IO.Out, Terminal: a.IO.Terminal, Format: a.IO.Output}}
 	if hasCommand {
-		o.console.Out, o.console.Terminal = a.Err, isTerminal(a.Err)
+		o.console.Out, o.console.Terminal = a.IO.Err, isTerminal(a.IO.Err)
 	}
 
 	tracePrinter := o.console
 	if flags.logFile != "" {
 		var err error
-		onWait := func() { a.Notice("--log " + flags.logFile + ": waiting for a reader of this pipe") }
+		onWait := func() { a.IO.Notice("--log " + flags.logFile + ": waiting for a reader of this pipe") }
 		if o.logFile, err = localfile.OpenOutput(ctx, flags.logFile, os.O_CREATE|os.O_APPEND, onWait); err != nil {
 			return nil, cli.WriteError("log", flags.logFile, err)
 		}
 		tracePrinter.Out, tracePrinter.Terminal = o.logFile, isTerminal(o.logFile)
 	}
 
-	o.notices = proxy.StartNotices(a.Warn)
-	if quiet := hasCommand && a.Quiet; o.logFile != nil || (!flags.showSummary && !quiet) {
+	o.notices = proxy.StartNotices(a.IO.Warn)
+	if quiet := hasCommand && a.IO.Quiet; o.logFile != nil || (!flags.showSummary && !quiet) {
 		o.trace = trace.Start(tracePrinter, o.notices.AddSlowTrace)
 	}
 	if flags.showSummary {

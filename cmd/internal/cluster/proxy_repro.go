@@ -17,7 +17,7 @@ const tlsServersEnvVar = "ZOOCTL_TLS_SERVERS"
 // The command selects the ensemble explicitly, since the default in the user's shell may differ. Printing the
 // global flags is safe, because a command line with a secret in a flag has already been rejected.
 func (r *proxyRun) reproCommand(argv []string) string {
-	words := slices.Concat([]string{"zooctl"}, r.app.ParsedLine().Words)
+	words := slices.Concat([]string{"zooctl"}, r.app.Line.Parsed().Words)
 	var line []string
 	switch t, runLine := r.direct, r.app.Shell.Getenv(runLineEnvVar); {
 	case runLine != "" && t.Context == "" && (r.usesServersIn(connectionStringEnvVars[0]) || r.usesServersIn(tlsServersEnvVar)):
@@ -52,7 +52,7 @@ func (r *proxyRun) usesServersIn(variable string) bool {
 
 // argsWithoutEnsembleFlags returns the proxy's command line without the flags that select its servers.
 func (r *proxyRun) argsWithoutEnsembleFlags() []string {
-	line := r.app.ParsedLine()
+	line := r.app.Line.Parsed()
 	if r.app.Line.Ensemble.Count() == 0 {
 		return line.Words
 	}

@@ -37,9 +37,9 @@ type proxyRun struct {
 
 func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) error {
 	if argv != nil {
-		run := cli.Child(a, argv, os.Environ())
+		run := a.Processes.Child(argv, os.Environ())
 		if err := run.Check(); err != nil {
-			return a.ChildResult(cmd.Context(), cmd, "", runner.Outcome{}, err)
+			return a.Processes.ChildResult(cmd.Context(), cmd, "", runner.Outcome{}, err)
 		}
 	}
 
@@ -65,10 +65,10 @@ func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) 
 // for each server.
 func (r *proxyRun) listen(hasCommand bool) (err error) {
 	a := r.app
-	ctx, cancel := a.WithTimeout(r.cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(r.cmd.Context())
 	defer cancel()
 
-	if r.direct, err = a.Target(ctx); err != nil {
+	if r.direct, err = a.Sessions.Target(ctx); err != nil {
 		return err
 	}
 	t := r.direct
@@ -80,7 +80,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		}
 	}
 
-	dial, err := a.DialConfig(ctx, 0)
+	dial, err := a.Sessions.DialConfig(ctx, 0)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		TLS:            dial.TLS,
 		ConnectTimeout: t.ConnectTimeout,
 		MaxBuffer:      t.MaxBuffer(),
-		ReadOnly:       t.ReadOnly || (t.Protected && !a.Yes),
+		ReadOnly:       t.ReadOnly || (t.Protected && !a.Settings.Yes),
 		KeepValues:     r.flags.showValues,
 		Faults:         fault.NewInjector(r.flags.rules, r.flags.seed),
 		CheckServer:    func(ctx context.Context) error { return session.CheckServer(ctx, &dial) },
@@ -111,10 +111,10 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 
 	r.warnAboutAccess()
 	if !hasCommand && (len(dial.Auth) > 0 || dial.Kerberos != nil) {
-		a.Notice("the proxy does not authenticate for its clients: each client must log in itself")
+		a.IO.Notice("the proxy does not authenticate for its clients: each client must log in itself")
 	}
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
-		a.Notice(formatSeedFlag(r.flags.seed) + " repeats the random faults of this run")
+		a.IO.Notice(formatSeedFlag(r.flags.seed) + " repeats the random faults of this run")
 	}
 	return nil
 }
@@ -125,16 +125,16 @@ func (r *proxyRun) warnAboutAccess() {
 	users := "every user of this machine"
 	if !r.listeners.AreLoopbackOnly() {
 		users = "everybody who can reach its ports"
-		r.app.Warn("warning: other machines can connect to the proxy, without TLS; the servers see them as connections from this machine")
+		r.app.IO.Warn("warning: other machines can connect to the proxy, without TLS; the servers see them as connections from this machine")
 	}
 	if tls := r.cfg.TLS; tls != nil && tls.Certificate != nil {
-		r.app.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")
+		r.app.IO.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")
 	}
 
 	if r.direct.ReadOnly {
-		r.app.Notice("note: the proxy will refuse all writes, because the connection is read-only")
+		r.app.IO.Notice("note: the proxy will refuse all writes, because the connection is read-only")
 	} else if r.cfg.ReadOnly {
-		r.app.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes allows them")
+		r.app.IO.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes allows them")
 	}
 }
 
@@ -148,7 +148,7 @@ type listenRecord struct {
 }
 
 func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
-	ctx, stop := cli.WhileRead(r.cmd.Context(), r.app.Out)
+	ctx, stop := cli.WhileRead(r.cmd.Context(), r.app.IO.Out)
 	defer stop()
 
 	err := out.console.Print(render.Stream[listenRecord]{
@@ -170,7 +170,7 @@ func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
 
 func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 	ctx := r.cmd.Context()
-	run := cli.Child(r.app, argv, target.ProxiedEnvironment(r.app.ChildCommand(r.direct, argv).Env, r.proxied))
+	run := r.app.Processes.Child(argv, target.ProxiedEnvironment(r.app.Processes.ChildCommand(r.direct, argv).Env, r.proxied))
 	if r.app.Shell.Script {
 		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
@@ -187,14 +187,14 @@ func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 	o, err := r.runChild(ctx, run, p)
 	p.Close(drainTimeout)
 	if unwritten := out.close(ctx); unwritten != nil { // only warn, because scripts rely on the command's exit code
-		r.app.Warn("the trace is incomplete: " + unwritten.Error())
+		r.app.IO.Warn("the trace is incomplete: " + unwritten.Error())
 	}
 
 	if err == nil && o.Code == 0 {
 		return r.reportFaults(nil)
 	}
 	_ = r.reportFaults(argv) // the command's exit code takes precedence
-	return r.app.ChildResult(ctx, r.cmd, "", o, err)
+	return r.app.Processes.ChildResult(ctx, r.cmd, "", o, err)
 }
 
 // runChild runs the user's command. With --fixtures, the command's test fixtures share the rules and trace of p.

@@ -52,10 +52,10 @@ servers must use loopback addresses and run as the same user.`,
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
 			o.Properties = append(flags, o.Properties...)
-			o.Log = escapingWriter{a.Err}
+			o.Log = escapingWriter{a.IO.Err}
 			o.Started = func(s localcluster.Served) {
 				sdnotify.Ready("listening on " + s.Address)
-				_ = a.Print(render.Text{Value: s, Text: s.Address}) // keep serving even if stdout is closed
+				_ = a.IO.Print(render.Text{Value: s, Text: s.Address}) // keep serving even if stdout is closed
 			}
 
 			err = localcluster.Serve(cmd.Context(), o)

@@ -47,7 +47,7 @@ zooctl binary, or $ZOOCTL if it is set.
 				return &cli.Failure{Op: cli.CommandName(cmd), Path: args[0], Err: err}
 			}
 
-			return a.Print(render.Text{Value: map[string]string{"path": dir}, Text: dir})
+			return a.IO.Print(render.Text{Value: map[string]string{"path": dir}, Text: dir})
 		},
 	}
 }

@@ -37,14 +37,14 @@ Exit codes:
 			if o.Properties, err = jvmSystemProperties(a); err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
-			java := target.Credentials{Getenv: a.Shell.Getenv, Notice: a.Notice}
+			java := target.Credentials{Getenv: a.Shell.Getenv, Notice: a.IO.Notice}
 			o.ClientTLS = func() (*ops.TLS, error) { return java.JavaTLS("", nil) }
 
-			ctx, cancel := a.WithTimeout(cmd.Context())
+			ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 			defer cancel()
 			r, err := localcluster.ServerStatus(ctx, o)
 			if errors.Is(err, localcluster.ErrNotRunning) || (err == nil && r.Mode == "") {
-				fmt.Fprintf(a.Err, "the server at %s cannot be reached, or serves no clients\n", render.Escape(r.Address))
+				fmt.Fprintf(a.IO.Err, "the server at %s cannot be reached, or serves no clients\n", render.Escape(r.Address))
 				return cli.Exit(exit.No)
 			}
 			if errors.Is(err, ops.ErrCertificate) {
@@ -54,7 +54,7 @@ Exit codes:
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
 
-			return a.Print(render.Text{Value: r, Text: fmt.Sprintf("Client port found: %d. Client address: %s. Client SSL: %t.\nMode: %s", r.Port, r.Host, r.Secure, r.Mode)})
+			return a.IO.Print(render.Text{Value: r, Text: fmt.Sprintf("Client port found: %d. Client address: %s. Client SSL: %t.\nMode: %s", r.Port, r.Host, r.Secure, r.Mode)})
 		},
 	}
 

@@ -91,7 +91,7 @@ func (f *sweepFlags) parse(a *cli.App, cmd *cobra.Command, clusterSpec *localclu
 
 	// Use only an explicit --timeout as the time limit per run. An inherited ZOOCTL_TIMEOUT is meant for
 	// single zooctl commands, and would make healthy runs look like hangs.
-	if text := a.ParsedLine().Value("timeout"); text != "" {
+	if text := a.Line.Parsed().Value("timeout"); text != "" {
 		var timeout cli.Duration
 		if err := timeout.Set(text); err != nil {
 			return nil, cli.UsageErrorf(cmd, "--timeout: %v", err)

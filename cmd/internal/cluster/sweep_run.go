@@ -45,9 +45,9 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 
 	// The proxy listens on these ports, so that a command with hard-coded ports cannot bypass it.
 	clusterSpec.Ports = nil
-	r := &sweepRun{app: a, cmd: cmd, clusterSpec: clusterSpec, command: cli.Child(a, argv, os.Environ())}
+	r := &sweepRun{app: a, cmd: cmd, clusterSpec: clusterSpec, command: a.Processes.Child(argv, os.Environ())}
 	if err := r.command.Check(); err != nil {
-		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
+		return a.Processes.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
 
 	source, err := locationflags.OpenSeed(ctx, a, cmd, &r.clusterSpec)
@@ -56,12 +56,12 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	}
 	defer source.Close()
 
-	s.Env, s.Stderr = withContainerInterval(r.command.Env, clusterSpec), a.Err
+	s.Env, s.Stderr = withContainerInterval(r.command.Env, clusterSpec), a.IO.Err
 	s.StartEnsemble = r.startEnsemble
 	s.RunCommand = r.runCommand
 	s.ReproCommand = r.reproCommand
 
-	a.Notice("running the command without faults")
+	a.IO.Notice("running the command without faults")
 	plan, err := s.Plan(ctx)
 	if _, ok := errors.AsType[*sweep.BaselineError](err); ok {
 		return &cli.Failure{Op: "--sweep", Err: err}
@@ -71,44 +71,44 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	}
 
 	if plan.UsesFixtures && slices.ContainsFunc([]string{"size", "engine", "dist", "tick", "seed", "super", "fsync", "ports"}, cmd.Flags().Changed) {
-		a.Warn("warning: test fixtures start their own ensembles, which ignore flags such as -n, --engine, --tick and --seed; set the fixture's options instead")
+		a.IO.Warn("warning: test fixtures start their own ensembles, which ignore flags such as -n, --engine, --tick and --seed; set the fixture's options instead")
 	}
 	for _, warning := range plan.Warnings {
-		a.Warn("warning: " + warning)
+		a.IO.Warn("warning: " + warning)
 	}
 
 	r.seedQuietly()
 	report, err := r.execute(ctx, s, plan)
-	if err := cmp.Or(context.Cause(ctx), err, a.Print(report.View())); err != nil { // prints even after an interruption
+	if err := cmp.Or(context.Cause(ctx), err, a.IO.Print(report.View())); err != nil { // prints even after an interruption
 		return err
 	}
 
 	switch {
 	case !report.OK():
 		if report.Passed == 0 && report.Failed > 1 {
-			a.Notice("no run passed; check that the command allows connection errors, and fails only if an invariant is broken")
+			a.IO.Notice("no run passed; check that the command allows connection errors, and fails only if an invariant is broken")
 		}
 		return cli.Exit(exit.No)
 	case flags.requireFaults && len(report.UntestedWrites) > 0:
-		a.Warn("--require-faults: the sweep fails, because at least one write was never tested")
+		a.IO.Warn("--require-faults: the sweep fails, because at least one write was never tested")
 		return cli.Exit(exit.No)
 	case !s.All && len(s.Rules) == 0:
-		a.Notice("only lost requests and replies were tested; --sweep=all adds expiry, disconnections, outages and delays")
+		a.IO.Notice("only lost requests and replies were tested; --sweep=all adds expiry, disconnections, outages and delays")
 	}
 	return nil
 }
 
 // execute runs the plan, and shows its progress and its failures on stderr.
 func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan) (*sweep.Report, error) {
-	r.app.Notice(plan.String())
+	r.app.IO.Notice(plan.String())
 
 	// The bar has no total, because its own estimate would assume that all runs take equally long.
-	bar, estimatedAt := r.app.Progress("sweeping", 0), time.Now()
+	bar, estimatedAt := r.app.IO.Progress("sweeping", 0), time.Now()
 	defer func() { bar.Stop() }()
 	notice := func(text string) {
 		bar.Stop()
-		r.app.Notice(text)
-		bar = r.app.Progress("sweeping", 0)
+		r.app.IO.Notice(text)
+		bar = r.app.IO.Progress("sweeping", 0)
 	}
 
 	return s.Run(ctx, plan, func(p sweep.Progress) {
@@ -129,15 +129,15 @@ func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan
 // seedQuietly hides the notices and progress of --seed, which the first run has already shown. It also makes
 // parallel runs take turns, because they read from the same source.
 func (r *sweepRun) seedQuietly() {
-	seed, quiet := r.clusterSpec.Seed, r.app.Quiet
+	seed, quiet := r.clusterSpec.Seed, r.app.IO.Quiet
 	if seed == nil {
 		return
 	}
 	r.clusterSpec.Seed = func(ctx context.Context, servers []string) error {
 		r.outputMu.Lock()
 		defer r.outputMu.Unlock()
-		r.app.Quiet = true
-		defer func() { r.app.Quiet = quiet }()
+		r.app.IO.Quiet = true
+		defer func() { r.app.IO.Quiet = quiet }()
 		return seed(ctx, servers)
 	}
 }
@@ -160,7 +160,7 @@ func (r *sweepRun) runCommand(ctx context.Context, env, direct, proxied []string
 	if !r.cmd.Flags().Changed("leftovers") {
 		run.Survivors = runner.SurvivorsKill // otherwise daemons would pile up and disturb later runs
 	}
-	return cli.RunStep(ctx, r.app, run)
+	return r.app.Processes.RunStep(ctx, run)
 }
 
 func (r *sweepRun) reproCommand(rule string, usesFixtures bool) string {

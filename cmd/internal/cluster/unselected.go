@@ -26,7 +26,7 @@ func newerUnselectedCluster(a *cli.App, c *localcluster.Cluster, name string) st
 		return ""
 	}
 	// If the stored choice names another ensemble, c was selected in zooctl's shell.
-	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name {
+	if current, err := a.Shell.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name {
 		return ""
 	}
 	return unselectedSinceLastChoice(a, c)
@@ -35,7 +35,7 @@ func newerUnselectedCluster(a *cli.App, c *localcluster.Cluster, name string) st
 // unselectedSinceLastChoice returns the name of a cluster that got an unselectedMarker after the default last
 // changed, or "". c is any local cluster.
 func unselectedSinceLastChoice(a *cli.App, c *localcluster.Cluster) string {
-	chosenAt := a.Dirs().ChosenAt()
+	chosenAt := a.Shell.Dirs().ChosenAt()
 	all := filepath.Dir(c.Folder())
 	clusters, _ := os.ReadDir(all) // if this directory is missing, c is gone too
 	for _, other := range clusters {

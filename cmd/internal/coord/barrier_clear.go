@@ -26,7 +26,7 @@ Clearing a barrier that is already open succeeds.`,
   zooctl barrier clear /maintenance && echo "the services may start"`,
 		Annotations: spec.ReleasesWaiters(spec.Writes(spec.Znode, spec.CreatesNothing)),
 	}, false, func(ctx context.Context, conn *ops.Conn, path string) error {
-		if err := a.SaveForeignValue(ctx, conn, path, nil, isCountingBarrierValue); err != nil {
+		if err := a.Mutations.SaveForeignValue(ctx, conn, path, nil, isCountingBarrierValue); err != nil {
 			return err
 		}
 		err := barrier.Open(ctx, conn, path)

@@ -49,8 +49,8 @@ func (f *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, err
 // reportArrivals calls enter, and shows the members that have arrived at a barrier of n. A terminal shows them during
 // the wait. They are also printed if enter times out.
 func reportArrivals(ctx context.Context, a *cli.App, conn *ops.Conn, path, id string, n int, enter func() error) (err error) {
-	waitreason.ReportArrivalsOnTimeout(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.ErrorNotice, func() bool {
-		defer waitreason.Show(a.Err, a.Quiet, waitreason.Arrivals(conn, path, n))()
+	waitreason.ReportArrivalsOnTimeout(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.IO.ErrorNotice, func() bool {
+		defer waitreason.Show(a.IO.Err, a.IO.Quiet, waitreason.Arrivals(conn, path, n))()
 		err = enter()
 		return isTimeout(ctx, err)
 	})
@@ -97,15 +97,15 @@ Exit codes:
   ./map.sh && zooctl barrier enter /job/phase --round map -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, err := barrierOpts.barrierPath(cmd, a.Path(args[0]))
+			path, err := barrierOpts.barrierPath(cmd, a.Shell.Path(args[0]))
 			if err != nil {
 				return err
 			}
 
 			m := barrier.NewMeeting(path, barrierOpts.memberCount)
 			m.ID, m.NamedRound = barrierOpts.id, barrierOpts.round != ""
-			err = a.Await(cmd, w, path, barrierTimeoutMessage(barrierOpts.memberCount), func(ctx context.Context, conn *ops.Conn, _ bool) error {
-				a.StartGuard(conn)
+			err = a.Sessions.Await(cmd, w, path, barrierTimeoutMessage(barrierOpts.memberCount), func(ctx context.Context, conn *ops.Conn, _ bool) error {
+				a.Processes.StartGuard(conn)
 				return reportArrivals(ctx, a, conn, path, barrierOpts.id, barrierOpts.memberCount, func() error {
 					return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
 				})

@@ -60,7 +60,7 @@ Exit codes:
 
 		opts := barrier.Options{ID: barrierOpts.id, Halt: halt, NamedRound: barrierOpts.round != ""}
 		o, err := runInBarrier(a, cmd, path, barrierOpts.memberCount, w, leaveTimeout, opts, argv)
-		return a.ChildResult(cmd.Context(), cmd, path, o, err)
+		return a.Processes.ChildResult(cmd.Context(), cmd, path, o, err)
 	})
 
 	w.Flag(cmd)
@@ -83,14 +83,14 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 
 	ctx := cmd.Context()
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", barrierTimeoutMessage(n))
-	a.NotifyStatus(runner.EventWaiting, path)
+	a.Processes.NotifyStatus(runner.EventWaiting, path)
 
-	err = a.Keep(ctx, false).RunFor(ctx, time.Duration(w.Time), errTimeout, func(enterCtx context.Context, conn *ops.Conn) error {
+	err = a.Sessions.Keep(ctx, false).RunFor(ctx, time.Duration(w.Time), errTimeout, func(enterCtx context.Context, conn *ops.Conn) error {
 		if err := backUpReadyZnode(enterCtx, a, conn, path); err != nil {
 			return cli.TimeoutCause(enterCtx, err)
 		}
 
-		a.StartGuard(conn)
+		a.Processes.StartGuard(conn)
 		var m *barrier.Member
 		err := reportArrivals(enterCtx, a, conn, path, opts.ID, n, func() (err error) {
 			m, err = barrier.EnterWith(spec.WaitOf(cmd).Context(enterCtx, errTimeout), conn, path, n, opts)
@@ -103,7 +103,7 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 		job, hide := explainFinalWait(a, run, path)
 		defer hide()
 		if o, err = m.Run(ctx, job, leaveTimeout); !o.Lost {
-			a.NotifyStatus(runner.EventReleased, path)
+			a.Processes.NotifyStatus(runner.EventReleased, path)
 		}
 		return err
 	})
@@ -120,7 +120,7 @@ func explainFinalWait(a *cli.App, run runner.Command, path string) (job runner.C
 		}
 		return func(interrupted bool, err error) {
 			onEnd(interrupted, err)
-			hideLine = waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for the other members to finish at "+path))
+			hideLine = waitreason.Show(a.IO.Err, a.IO.Quiet, waitreason.Text("waiting for the other members to finish at "+path))
 		}
 	}
 	return job, func() { hideLine() }
@@ -134,7 +134,7 @@ func backUpReadyZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path stri
 	if !slices.Equal(recipelayout.WithoutPlaceholders(names), []string{recipelayout.BarrierReady}) {
 		return nil
 	}
-	return a.SaveForeignValue(ctx, conn, ops.Join(path, recipelayout.BarrierReady), nil, recipelayout.IsReadyValue)
+	return a.Mutations.SaveForeignValue(ctx, conn, ops.Join(path, recipelayout.BarrierReady), nil, recipelayout.IsReadyValue)
 }
 
 // barrierTimeoutMessage returns the timeout message for a barrier of n members.

@@ -39,7 +39,7 @@ missing parent znodes and leaves them in place, which would close the outer barr
 
 		// The barrier is set even if this check fails.
 		if mayOpen, _ := barrier.MayOpenByItself(ctx, conn, path); mayOpen {
-			a.Notice("if a lock has created " + path + ", the servers delete it when it is empty, which opens the barrier; give the barrier a path of its own")
+			a.IO.Notice("if a lock has created " + path + ", the servers delete it when it is empty, which opens the barrier; give the barrier a path of its own")
 		}
 		return nil
 	})
@@ -48,12 +48,12 @@ missing parent znodes and leaves them in place, which would close the outer barr
 // barrierToggleCommand returns a command that opens or closes a barrier with f.
 func barrierToggleCommand(a *cli.App, cmd *cobra.Command, closed bool, f func(ctx context.Context, conn *ops.Conn, path string) error) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		path := a.Path(args[0])
-		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		path := a.Shell.Path(args[0])
+		return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 			if err := f(ctx, conn, path); err != nil {
 				return err
 			}
-			return a.Print(render.Silent{Value: barrierState{path, closed}})
+			return a.IO.Print(render.Silent{Value: barrierState{path, closed}})
 		})
 	}
 	return cmd

@@ -30,15 +30,15 @@ If zooctl detects that the servers have lost data, as after a restore, it exits 
   zooctl barrier wait /maintenance -w 0 || echo "maintenance is in progress"`,
 		Annotations: spec.Reads(spec.Znode),
 	}, "the barrier is still closed", func(w *barrier.Waiter, ctx context.Context, conn *ops.Conn, try bool) error {
-		notice := func(line string) { a.ErrorNotice(line + "; " + a.Addressed(showArrivals.With(w.Path))) }
-		hide := waitreason.Show(a.Err, a.Quiet, waitreason.Closed(conn, w.Path))
+		notice := func(line string) { a.IO.ErrorNotice(line + "; " + a.IO.Addressed(showArrivals.With(w.Path))) }
+		hide := waitreason.Show(a.IO.Err, a.IO.Quiet, waitreason.Closed(conn, w.Path))
 		err := w.PassGate(ctx, conn, try, notice)
 		hide()
 
 		// A mistyped chroot makes every barrier look open. Warn only on a terminal: the chroot may just be new,
 		// and a healthy script should stay silent.
-		if err == nil && a.Terminal && isChrootMissing(ctx, conn) {
-			a.Notice("barrier wait: the chroot " + conn.Absolute("/") + " does not exist, so every barrier is open; check the connection string")
+		if err == nil && a.IO.Terminal && isChrootMissing(ctx, conn) {
+			a.IO.Notice("barrier wait: the chroot " + conn.Absolute("/") + " does not exist, so every barrier is open; check the connection string")
 		}
 		return err
 	})
@@ -56,8 +56,8 @@ func isChrootMissing(ctx context.Context, conn *ops.Conn) bool {
 func waiterCommand(a *cli.App, cmd *cobra.Command, timeoutText string, pass func(*barrier.Waiter, context.Context, *ops.Conn, bool) error) *cobra.Command {
 	var w cli.WaitFlag
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		waiter := barrier.Waiter{Path: a.Path(args[0])}
-		return a.Await(cmd, w, waiter.Path, timeoutText, func(ctx context.Context, conn *ops.Conn, try bool) error {
+		waiter := barrier.Waiter{Path: a.Shell.Path(args[0])}
+		return a.Sessions.Await(cmd, w, waiter.Path, timeoutText, func(ctx context.Context, conn *ops.Conn, try bool) error {
 			return pass(&waiter, ctx, conn, try)
 		})
 	}

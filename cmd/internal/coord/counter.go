@@ -41,7 +41,7 @@ func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, 
 	spec.Add(cmd, spec.NegativeNumbers)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		path := a.Path(args[0])
+		path := a.Shell.Path(args[0])
 		numbers := make([]int64, len(args)-1)
 		for i, arg := range args[1:] {
 			var err error
@@ -50,12 +50,12 @@ func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, 
 			}
 		}
 
-		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 			v, err := f(ctx, conn, counter.New(conn, path, counter.Format(format)), numbers)
 			if err != nil {
 				return err
 			}
-			return a.Print(render.Text{Text: strconv.FormatInt(v, 10), Value: counterValue{path, v}})
+			return a.IO.Print(render.Text{Text: strconv.FormatInt(v, 10), Value: counterValue{path, v}})
 		})
 	}
 

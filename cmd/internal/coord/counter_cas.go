@@ -30,7 +30,7 @@ Exit codes:
 	}, func(ctx context.Context, _ *ops.Conn, k *counter.Counter, n []int64) (int64, error) {
 		now, swapped, err := k.Swap(ctx, n[0], n[1])
 		if err == nil && !swapped {
-			a.ShowProblem(cli.Problem{Op: "counter cas", Path: k.Path(), Reason: fmt.Sprintf("the value is %d, not %d", now, n[0]), Code: exit.No})
+			a.Reporter.ShowProblem(cli.Problem{Op: "counter cas", Path: k.Path(), Reason: fmt.Sprintf("the value is %d, not %d", now, n[0]), Code: exit.No})
 			err = cli.Reported(exit.No)
 		}
 		return now, err

@@ -29,6 +29,6 @@ Exit codes:
   zooctl counter get /stock/apples --format int64`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 	}, func(ctx context.Context, _ *ops.Conn, k *counter.Counter, _ []int64) (int64, error) {
-		return k.Get(session.CloseAfterRead(cli.Disposable(ctx, a)))
+		return k.Get(session.CloseAfterRead(a.Sessions.Disposable(ctx)))
 	})
 }

@@ -26,13 +26,13 @@ necessary, and must not contain data. One path can generate 4294967295 numbers.`
   zooctl counter next /ids/build > BUILD`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				n, err := counter.Next(cli.Disposable(ctx, a), conn, path)
+			path := a.Shell.Path(args[0])
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				n, err := counter.Next(a.Sessions.Disposable(ctx), conn, path)
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Text{Text: strconv.FormatUint(uint64(n), 10), Value: counterValue{path, int64(n)}})
+				return a.IO.Print(render.Text{Text: strconv.FormatUint(uint64(n), 10), Value: counterValue{path, int64(n)}})
 			})
 		},
 	}

@@ -29,7 +29,7 @@ with 'undo'. For a conditional update, use 'counter cas'.`,
 			return err == nil
 		}
 		if next, err := k.Format().Encode(n[0]); err == nil { // Set reports an out-of-range number
-			if err := a.SaveForeignValue(ctx, conn, k.Path(), next, isNumber); err != nil {
+			if err := a.Mutations.SaveForeignValue(ctx, conn, k.Path(), next, isNumber); err != nil {
 				return 0, err
 			}
 		}

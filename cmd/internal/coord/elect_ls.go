@@ -29,8 +29,8 @@ Exit codes:
   zooctl elect ls /leaders/billing -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty("no leader")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			path := a.Shell.Path(args[0])
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				candidates, err := election.Candidates(ctx, conn, path)
 				if err != nil {
 					return err
@@ -39,7 +39,7 @@ Exit codes:
 				if len(candidates) == 0 {
 					return reportNoLeader(ctx, a, cmd, conn, path)
 				}
-				return a.Print(queueView(candidates))
+				return a.IO.Print(queueView(candidates))
 			})
 		},
 	}

@@ -56,13 +56,13 @@ Exit codes:
 
 // run asks the leader to resign, and waits until it has.
 func (f *resignFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 
 	// The leader is kept across retries, so that a retry does not ask the next leader to resign.
 	var leader *election.Leader
 	notResigned := ""
 	var checkStandby sync.Once
-	err := a.Await(cmd, f.wait, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
+	err := a.Sessions.Await(cmd, f.wait, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
 		if leader == nil {
 			leader, err = election.Current(ctx, conn, path)
 		}
@@ -75,7 +75,7 @@ func (f *resignFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 			notResigned = leader.ID + " leads"
 		default:
 			checkStandby.Do(func() { warnIfNoStandby(ctx, a, conn, path) })
-			defer waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for the leader "+leader.ID+" to resign from "+path))()
+			defer waitreason.Show(a.IO.Err, a.IO.Quiet, waitreason.Text("waiting for the leader "+leader.ID+" to resign from "+path))()
 			err = election.Resign(ctx, conn, leader, f.now, try)
 		}
 		return err
@@ -85,16 +85,16 @@ func (f *resignFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 
 	if notResigned != "" {
-		a.Notice(cli.Label(cli.CommandName(cmd), path) + notResigned)
+		a.IO.Notice(cli.Label(cli.CommandName(cmd), path) + notResigned)
 		return cli.Reported(exit.No)
 	}
-	return a.Print(render.Silent{Value: leader})
+	return a.IO.Print(render.Silent{Value: leader})
 }
 
 // warnIfNoStandby warns if the leader is the only candidate. A failed read must not prevent the resignation.
 func warnIfNoStandby(ctx context.Context, a *cli.App, conn *ops.Conn, path string) {
 	candidates, err := recipes.Contenders(ctx, conn, path)
 	if err == nil && len(candidates) == 1 {
-		a.Warn(path + " has no standby, so it will have no leader until a candidate joins or rejoins")
+		a.IO.Warn(path + " has no standby, so it will have no leader until a candidate joins or rejoins")
 	}
 }

@@ -60,7 +60,7 @@ Exit codes:
 		}
 		electionFlags.isService = !electionFlags.Try
 
-		defer cli.Signals(a).OutlastReloads()()
+		defer a.Shell.Signals().OutlastReloads()()
 		return electionFlags.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
 			// A single term with a wait limit may be a batch job, which must not mistake a failed login for a rival.
 			if electionFlags.Wait > 0 && !candidate.Rejoin {
@@ -68,7 +68,7 @@ Exit codes:
 			}
 
 			if onLost != "" {
-				candidate.OnLost = new(a.ChildCommand(a.Line.Target, []string{"sh", "-c", onLost}))
+				candidate.OnLost = new(a.Processes.ChildCommand(a.Sessions.Resolved, []string{"sh", "-c", onLost}))
 			}
 			child.Liveness = health.ForJob(child)
 			return candidate.Run(ctx, c, &electionFlags.Request, child)

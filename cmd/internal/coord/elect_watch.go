@@ -37,12 +37,12 @@ leader is always printed.`,
   zooctl elect watch /leaders/db | while read -r id _; do ./dns.sh "$id"; done`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
+			ctx, stop := cli.WhileRead(cmd.Context(), a.IO.Out)
 			defer stop()
 
-			dial := a.Keep(ctx, false).OpenForWatch
-			err := a.Print(render.Stream[leaderChange]{
-				Events: leaderChanges(election.Follow(ctx, dial, a.Path(args[0]), a.Notice)),
+			dial := a.Sessions.Keep(ctx, false).OpenForWatch
+			err := a.IO.Print(render.Stream[leaderChange]{
+				Events: leaderChanges(election.Follow(ctx, dial, a.Shell.Path(args[0]), a.IO.Notice)),
 				Columns: []render.Column[leaderChange]{
 					{
 						Name: "leader",

@@ -30,16 +30,16 @@ Exit codes:
   test "$(zooctl elect who /leaders/billing)" = "$(hostname)" && echo "I lead"`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty("no leader")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				l, err := election.Current(ctx, conn, a.Path(args[0]))
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				l, err := election.Current(ctx, conn, a.Shell.Path(args[0]))
 				if err != nil {
 					return err
 				}
 
 				if l == nil {
-					return reportNoLeader(ctx, a, cmd, conn, a.Path(args[0]))
+					return reportNoLeader(ctx, a, cmd, conn, a.Shell.Path(args[0]))
 				}
-				return a.Print(render.Text{Text: l.ID, Value: l, OneLine: true})
+				return a.IO.Print(render.Text{Text: l.ID, Value: l, OneLine: true})
 			})
 		},
 	}
@@ -48,7 +48,7 @@ Exit codes:
 // reportNoLeader explains an empty election to a user at a terminal, and returns the error for exit code 1.
 func reportNoLeader(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) error {
 	if !noticeUnknownLayout(ctx, a, cmd, conn, path) {
-		cli.AnswerIsEmpty(a)
+		a.IO.AnswerIsEmpty()
 	}
 	return cli.Reported(exit.No)
 }

@@ -57,7 +57,7 @@ Exit codes:
 	j.Every = defaultHealthInterval
 	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "`TIME`: how often to run the health check")
 	spec.AliasFlag(cmd.Flags(), "every", "interval")
-	a.RunFlags(cmd, runner.SurvivorsWarn)
+	a.Processes.RunFlags(cmd, runner.SurvivorsWarn)
 
 	return cmd
 }
@@ -72,7 +72,7 @@ func (j *joinFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	j.path = a.Path(args[0])
+	j.path = a.Shell.Path(args[0])
 	switch byFlag := cmd.Flags().Changed("id"); {
 	case byFlag && len(args) == 2:
 		return cli.UsageErrorf(cmd, "the member ID is specified twice: use either the ID argument or --id")
@@ -96,7 +96,7 @@ func (j *joinFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if len(argv) > 0 {
 		return cli.UsageErrorf(cmd, "--pid and a command cannot be used together")
 	}
-	return a.InBackground(cmd, j.holdFor, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
+	return a.Processes.InBackground(cmd, j.holdFor, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
 		// A health check needs the script's working directory and descriptors.
 		if j.healthCommand == "" {
 			subprocess.Detach()
@@ -120,23 +120,23 @@ type joinFlags struct {
 // join keeps the member in the group until its command exits or ctx is cancelled. It calls joined after every
 // successful join.
 func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, argv []string, joined func()) error {
-	t, err := a.Target(ctx)
+	t, err := a.Sessions.Target(ctx)
 	if err != nil {
 		return err
 	}
 
-	run := a.ChildCommand(t, argv)
+	run := a.Processes.ChildCommand(t, argv)
 	j.Data = []byte(j.data)
-	j.OnMessage = a.Notice
+	j.OnMessage = a.IO.Notice
 	j.Joined = func(*ops.Conn) { joined() }
 	if j.healthCommand != "" {
 		j.Health = membership.HealthCheck(j.healthCommand, run.Env, run.NoGuard, max(j.Every, defaultHealthInterval))
 	}
 
-	m := membership.Membership{Member: j.Member, Path: j.path, Sessions: &a.Keep(ctx, true).Loop, OnSession: a.StartGuard}
+	m := membership.Membership{Member: j.Member, Path: j.path, Sessions: &a.Sessions.Keep(ctx, true).Loop, OnSession: a.Processes.StartGuard}
 	if len(argv) == 0 {
-		return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, m.Maintain(ctx))
+		return a.Processes.ChildResult(ctx, cmd, j.path, runner.Outcome{}, m.Maintain(ctx))
 	}
 	out, err := m.Run(ctx, run)
-	return a.ChildResult(ctx, cmd, j.path, out, err)
+	return a.Processes.ChildResult(ctx, cmd, j.path, out, err)
 }

@@ -40,12 +40,12 @@ in JSON output.`,
   zooctl group ls -l -o json /services/web`,
 		Annotations: spec.Reads(spec.Znode, spec.IfEmpty("no members")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				all, err := members.List(ctx, conn, a.Path(args[0]), long)
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				all, err := members.List(ctx, conn, a.Shell.Path(args[0]), long)
 				if err != nil && !errors.Is(err, ops.ErrNoNode) { // servers delete the path of an empty group
 					return err
 				}
-				return a.Print(membersView(all, long))
+				return a.IO.Print(membersView(all, long))
 			})
 		},
 	}

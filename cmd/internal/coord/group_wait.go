@@ -34,15 +34,15 @@ expiry.`,
 				return cli.UsageErrorf(cmd, "-n must be at least 1, got %d", n)
 			}
 
-			path := a.Path(args[0])
-			return a.Await(cmd, w, path, fmt.Sprintf("timed out waiting for the member count to reach %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
-				hide := waitreason.Show(a.Err, a.Quiet, waitreason.Members(conn, path, n))
+			path := a.Shell.Path(args[0])
+			return a.Sessions.Await(cmd, w, path, fmt.Sprintf("timed out waiting for the member count to reach %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
+				hide := waitreason.Show(a.IO.Err, a.IO.Quiet, waitreason.Members(conn, path, n))
 				count, err := members.Gather(ctx, conn, path, n, try)
 				hide()
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Text{Text: strconv.Itoa(count), Value: memberCount{path, count}})
+				return a.IO.Print(render.Text{Text: strconv.Itoa(count), Value: memberCount{path, count}})
 			})
 		},
 	}

@@ -44,12 +44,12 @@ not be reported.`,
   zooctl group watch /services/web | while read -r _; do ./reload.sh; done`,
 		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
+			ctx, stop := cli.WhileRead(cmd.Context(), a.IO.Out)
 			defer stop()
 
-			dial := a.Keep(ctx, false).OpenForWatch
-			changes := memberChanges(members.Follow(ctx, dial, a.Path(args[0]), a.Notice))
-			err := a.Print(render.Stream[memberChange]{
+			dial := a.Sessions.Keep(ctx, false).OpenForWatch
+			changes := memberChanges(members.Follow(ctx, dial, a.Shell.Path(args[0]), a.IO.Notice))
+			err := a.IO.Print(render.Stream[memberChange]{
 				Events: changes,
 				Columns: []render.Column[memberChange]{
 					{Name: "member", Cell: func(m memberChange) any { return render.Path(m.sign() + m.ID) }},

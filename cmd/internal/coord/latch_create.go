@@ -43,8 +43,8 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "the latch count N must be a positive integer, got %q", args[1])
 			}
 
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				l, err := barrier.MakeLatch(ctx, conn, a.Path(args[0]), n)
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				l, err := barrier.MakeLatch(ctx, conn, a.Shell.Path(args[0]), n)
 				// Do not suggest removing a latch that the user has no permission to recreate.
 				if errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrNoAuth) {
 					hint := inspectTaken.With(l.Path)
@@ -57,7 +57,7 @@ Exit codes:
 					return err
 				}
 
-				return a.Print(render.Silent{Value: l})
+				return a.IO.Print(render.Silent{Value: l})
 			})
 		},
 	}

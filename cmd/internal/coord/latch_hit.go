@@ -32,14 +32,14 @@ The Nth hit opens the latch, and later hits have no effect.`,
 				return err
 			}
 
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				// Disposable lets the hit be retried on a new session. The user could not retry it safely,
 				// because another invocation would choose a different random ID and be counted again.
-				l, err := barrier.Hit(cli.Disposable(ctx, a), conn, a.Path(args[0]), id)
+				l, err := barrier.Hit(a.Sessions.Disposable(ctx), conn, a.Shell.Path(args[0]), id)
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Silent{Value: l})
+				return a.IO.Print(render.Silent{Value: l})
 			})
 		},
 	}

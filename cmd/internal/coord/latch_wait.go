@@ -29,11 +29,11 @@ Exit codes:
   zooctl latch wait /loaded -w 0 || echo "still loading"`,
 		Annotations: spec.MayWrite(spec.Znode),
 	}, "the latch has not opened", func(w *barrier.Waiter, ctx context.Context, conn *ops.Conn, try bool) error {
-		hide := waitreason.Show(a.Err, a.Quiet, waitreason.Hits(conn, w.Path))
+		hide := waitreason.Show(a.IO.Err, a.IO.Quiet, waitreason.Hits(conn, w.Path))
 		err := w.PassLatch(ctx, conn, try)
 		hide()
-		if a.CanPrompt() && isTimeout(ctx, err) && conn.Connected() && isMissing(ctx, conn, w.Path) {
-			a.Notice("the latch " + w.Path + " does not exist")
+		if a.IO.CanPrompt && isTimeout(ctx, err) && conn.Connected() && isMissing(ctx, conn, w.Path) {
+			a.IO.Notice("the latch " + w.Path + " does not exist")
 		}
 		return err
 	})

@@ -24,8 +24,8 @@ use 'lock break'.`,
   zooctl lock ask /locks/index && zooctl lock run /locks/index -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			path := a.Shell.Path(args[0])
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				asked, err := recipes.Ask(ctx, conn, path)
 				if err == nil && len(asked) == 0 {
 					err = &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
@@ -34,7 +34,7 @@ use 'lock break'.`,
 					return err
 				}
 
-				return a.Print(queueView(asked))
+				return a.IO.Print(queueView(asked))
 			})
 		},
 	}

@@ -43,8 +43,8 @@ therefore overlap. Use 'lock ask' to avoid an overlap.`,
 
 // runLockBreak removes a lock's holders, or the client that args name.
 func runLockBreak(a *cli.App, cmd *cobra.Command, args []string) error {
-	path := a.Path(args[0])
-	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	path := a.Shell.Path(args[0])
+	return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		queue, err := recipes.Contenders(ctx, conn, path)
 		if err != nil {
 			return err
@@ -64,8 +64,8 @@ func runLockBreak(a *cli.App, cmd *cobra.Command, args []string) error {
 			return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
 		}
 
-		if a.CanPrompt() && !a.Yes {
-			if err := a.Confirm(ctx, "This takes "+path+" away from "+clientNames(victims)+"."); err != nil {
+		if a.IO.CanPrompt && !a.Settings.Yes {
+			if err := a.IO.Confirm(ctx, "This takes "+path+" away from "+clientNames(victims)+"."); err != nil {
 				return err
 			}
 		}
@@ -77,7 +77,7 @@ func runLockBreak(a *cli.App, cmd *cobra.Command, args []string) error {
 			return err
 		}
 
-		return a.Print(queueView(victims))
+		return a.IO.Print(queueView(victims))
 	})
 }
 

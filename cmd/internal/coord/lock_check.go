@@ -35,7 +35,7 @@ Exit codes:
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
 		Annotations: spec.Reads(spec.ExitCodes(exit.Lost)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {
+			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.Shell.EnclosingLocks()) > 0 {
 				return checkInheritedLocks(a, cmd)
 			}
 
@@ -63,10 +63,10 @@ func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 	paths := strings.Split(a.Shell.Getenv(recipes.EnvLockPath), "\n")
 	innermost := strings.Split(a.Shell.Getenv(recipes.EnvLockNode), "\n")
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
-	for _, node := range a.EnclosingLocks() {
+	for _, node := range a.Shell.EnclosingLocks() {
 		path := ops.Parent(node)
 		if i := slices.Index(innermost, node); i >= 0 && i < len(paths) && paths[i] != "" {
 			path = paths[i]
@@ -76,7 +76,7 @@ func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 		if err != nil {
 			return err
 		}
-		held, err := lockApp.LockHeld(ctx, node)
+		held, err := lockApp.Sessions.LockHeld(ctx, node)
 		if err != nil {
 			return err
 		}
@@ -84,7 +84,7 @@ func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 			return lockLostError(cmd, path, lease.ErrDeleted)
 		}
 
-		a.Notice(path + " is held by the zooctl that started this script, which terminates the script if the lock is lost")
+		a.IO.Notice(path + " is held by the zooctl that started this script, which terminates the script if the lock is lost")
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ func runLockContended(a *cli.App, cmd *cobra.Command) error {
 		return err
 	}
 
-	return lockApp.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	return lockApp.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		var all contention
 		for node := range strings.SplitSeq(nodes, "\n") {
 			waiting, asked, err := recipes.Contended(ctx, conn, node)
@@ -73,10 +73,10 @@ func runLockContended(a *cli.App, cmd *cobra.Command) error {
 		}
 
 		var answer render.View = render.Silent{Value: all}
-		if a.Terminal {
+		if a.IO.Terminal {
 			answer = render.Text{Text: fmt.Sprintf("%d waiting", all.Waiting), Value: all}
 		}
-		if err := a.Print(answer); err != nil {
+		if err := a.IO.Print(answer); err != nil {
 			return err
 		}
 

@@ -45,8 +45,8 @@ Exit codes:
   zooctl lock doctor /locks/nightly --session-timeout 4s -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.No), spec.IfEmpty("no problem found")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				found, err := recipes.Examine(ctx, conn, a.Path(args[0]))
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				found, err := recipes.Examine(ctx, conn, a.Shell.Path(args[0]))
 				if err != nil {
 					return err
 				}
@@ -57,14 +57,14 @@ Exit codes:
 
 				rows := make([]finding, 0, len(found)+1)
 				for _, f := range found {
-					f.Cure = a.Addressed(f.Cure)
+					f.Cure = a.IO.Addressed(f.Cure)
 					rows = append(rows, finding(f))
 				}
 				if why != "" {
-					rows = append(rows, finding{true, a.Path(args[0]), why, "--session-timeout asks for a longer one"})
+					rows = append(rows, finding{true, a.Shell.Path(args[0]), why, "--session-timeout asks for a longer one"})
 				}
 
-				if err := a.Print(findingsView(rows)); err != nil {
+				if err := a.IO.Print(findingsView(rows)); err != nil {
 					return err
 				}
 				if slices.ContainsFunc(rows, func(f finding) bool { return f.Bad }) {
@@ -81,7 +81,7 @@ Exit codes:
 // estimates tickTime by requesting a tiny session timeout, which servers raise to two ticks by default.
 func checkSessionTimeout(ctx context.Context, a *cli.App) (string, error) {
 	var wanted, tick time.Duration
-	err := a.DoApart(ctx, func(c *ops.Config) {
+	err := a.Sessions.DoApart(ctx, func(c *ops.Config) {
 		wanted, c.SessionTimeout = cmp.Or(c.SessionTimeout, ops.DefaultSessionTimeout), time.Millisecond
 	}, func(_ context.Context, conn *ops.Conn) error {
 		tick = conn.SessionTimeout() / 2

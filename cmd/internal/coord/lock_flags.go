@@ -78,7 +78,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 
 	f.Paths = paths
 	f.Try = f.Try || wait.IsNonBlocking()
-	f.Verbose = f.Verbose && !a.Quiet
+	f.Verbose = f.Verbose && !a.IO.Quiet
 	if cmd.Flags().Changed("grace") {
 		f.Grace = job.Grace
 	}
@@ -88,7 +88,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	if f.Terms.Once || f.Terms.OncePer > 0 {
 		job.Interrupted = func(s syscall.Signal) {
 			notRecorded = subprocess.Signalled{Signal: s}
-			cli.Signals(a).OnJobInterrupted(s)
+			a.Shell.Signals().OnJobInterrupted(s)
 		}
 	}
 
@@ -97,25 +97,25 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 }
 
 func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {
-	sessions := a.Keep(ctx, f.isService)
+	sessions := a.Sessions.Keep(ctx, f.isService)
 	c := holding.Client{
 		Sessions:      sessions,
-		AskedTimeout:  a.Line.Target.SessionTimeout,
-		Notice:        a.Notice,
-		OnEvent:       a.NotifyStatus,
-		SpeaksForUnit: cli.SpeaksForUnit(a),
+		AskedTimeout:  a.Sessions.Resolved.SessionTimeout,
+		Notice:        a.IO.Notice,
+		OnEvent:       a.Processes.NotifyStatus,
+		SpeaksForUnit: a.Sessions.SpeaksForUnit(),
 	}
 
 	var warned sync.Map // a lasting condition is found again on every acquisition
 	c.Warn = func(line string) {
 		if _, repeated := warned.LoadOrStore(line, true); !repeated {
-			a.Warn(line)
+			a.IO.Warn(line)
 		}
 	}
 
-	if !a.Quiet {
-		c.Stderr = a.Err
-		c.Interactive = a.CanPrompt()
+	if !a.IO.Quiet {
+		c.Stderr = a.IO.Err
+		c.Interactive = a.IO.CanPrompt
 	}
 	return c
 }
@@ -123,7 +123,7 @@ func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {
 // exitError converts the outcome of a request into the command's error and exit code.
 func (f *lockFlags) exitError(a *cli.App, cmd *cobra.Command, path string, res holding.Result, err error) error {
 	if errors.Is(err, recipes.ErrDone) {
-		a.Notice(path + ": " + err.Error())
+		a.IO.Notice(path + ": " + err.Error())
 		if f.skipCode.code != nil {
 			return cli.Exit(*f.skipCode.code)
 		}
@@ -131,11 +131,11 @@ func (f *lockFlags) exitError(a *cli.App, cmd *cobra.Command, path string, res h
 	}
 
 	conflict := res.IsConflict(err)
-	err = a.ChildResult(cmd.Context(), cmd, path, res.Outcome, err)
+	err = a.Processes.ChildResult(cmd.Context(), cmd, path, res.Outcome, err)
 	if conflict && f.conflictCode.code != nil {
-		p := a.Explain(err)
+		p := a.Reporter.Explain(err)
 		p.Code = *f.conflictCode.code
-		a.ShowProblem(p)
+		a.Reporter.ShowProblem(p)
 		return cli.Reported(p.Code)
 	}
 	return err
@@ -168,7 +168,7 @@ func (*exitCodeFlag) Type() string { return "status" }
 // commandUnderLocks returns the command to run under the locks at paths. It fails if this process already
 // runs under one of them, because that would deadlock.
 func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...string) (runner.Command, error) {
-	t, err := a.Target(cmd.Context())
+	t, err := a.Sessions.Target(cmd.Context())
 	if err != nil {
 		return runner.Command{}, err
 	}
@@ -196,7 +196,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 		inherited += "\n" + entry
 	}
 
-	run := a.ChildCommand(t, argv)
+	run := a.Processes.ChildCommand(t, argv)
 	run.Env = append(run.Env, envLocks+"="+strings.TrimPrefix(inherited, "\n"))
 	return run, nil
 }
@@ -207,7 +207,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 func inheritedLockIsHeld(ctx context.Context, a *cli.App, servers, path string) (bool, error) {
 	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.LocksVariable) + "\n\n" + a.Shell.Getenv(lockenv.BarrierVariable)) {
 		if (l.Servers == servers || l.Servers == "") && strings.HasPrefix(l.Node, strings.TrimSuffix(path, "/")+"/") {
-			if exists, err := a.LockHeld(ctx, l.Node); exists || err != nil {
+			if exists, err := a.Sessions.LockHeld(ctx, l.Node); exists || err != nil {
 				return exists, err
 			}
 		}

@@ -83,7 +83,7 @@ Exit codes:
 	f.script.Flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&f.lock.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
 	cmd.Flags().BoolVar(&f.term, "term", false, "send SIGTERM to the script as soon as the lock is lost; with --term=false, never send a signal")
-	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the duration of the script's longest step; the lock is reported as lost this long before another client can acquire it, if the session timeout allows")
+	cmd.Flags().Var(&a.Processes.Grace, "grace", "`TIME`: the duration of the script's longest step; the lock is reported as lost this long before another client can acquire it, if the session timeout allows")
 
 	return cmd
 }
@@ -91,15 +91,15 @@ Exit codes:
 // run starts the background process that holds the lock for the script.
 func (f *lockHoldFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	// The background process has no terminal, so it shows its queue position only with --verbose.
-	if a.CanPrompt() {
+	if a.IO.CanPrompt {
 		if err := cmd.Flags().Set("verbose", "true"); err != nil {
 			return err
 		}
 	}
 
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	f.lock.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(f.script.PID))
-	return a.InBackground(cmd, f.script, []string{path}, func(_ context.Context, answer func()) error {
+	return a.Processes.InBackground(cmd, f.script, []string{path}, func(_ context.Context, answer func()) error {
 		return f.holdLock(a, cmd, path, answer)
 	})
 }
@@ -109,7 +109,7 @@ func (f *lockHoldFlags) run(a *cli.App, cmd *cobra.Command, args []string) error
 func (f *lockHoldFlags) holdLock(a *cli.App, cmd *cobra.Command, path string, answer func()) error {
 	script := f.heldScript(a, cmd)
 	if script.Term != holding.TermNever && holding.IsInitWithoutTermHandler(f.script.PID) {
-		a.Notice("warning: " + trapTerm.With())
+		a.IO.Notice("warning: " + trapTerm.With())
 	}
 
 	dir, err := lockFileDir()
@@ -118,9 +118,9 @@ func (f *lockHoldFlags) holdLock(a *cli.App, cmd *cobra.Command, path string, an
 	}
 
 	return f.lock.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
-		owner := holding.Owner{PID: f.script.PID, Servers: a.Line.Target.String(), Path: path}
+		owner := holding.Owner{PID: f.script.PID, Servers: a.Sessions.Resolved.String(), Path: path}
 		if !f.lock.Try && owner.HoldsLock(dir) {
-			a.Notice(fmt.Sprintf("warning: the script (process %d) already holds %s and may be waiting for itself; in parallel subshells, $$ is the same for all of them, so assign me=$BASHPID in each subshell and pass --pid $me instead", f.script.PID, path))
+			a.IO.Notice(fmt.Sprintf("warning: the script (process %d) already holds %s and may be waiting for itself; in parallel subshells, $$ is the same for all of them, so assign me=$BASHPID in each subshell and pass --pid $me instead", f.script.PID, path))
 		}
 
 		return f.lock.Hold(ctx, c, func(held *recipes.Held) error {
@@ -137,7 +137,7 @@ func (f *lockHoldFlags) holdLock(a *cli.App, cmd *cobra.Command, path string, an
 
 // heldScript describes the script and how to stop it.
 func (f *lockHoldFlags) heldScript(a *cli.App, cmd *cobra.Command) holding.Script {
-	script := holding.Script{PID: f.script.PID, Grace: cmp.Or(time.Duration(a.Line.Running.Grace), runner.DefaultGrace)}
+	script := holding.Script{PID: f.script.PID, Grace: cmp.Or(time.Duration(a.Processes.Grace), runner.DefaultGrace)}
 	switch {
 	case f.term:
 		script.Term = holding.TermAtOnce
@@ -150,7 +150,7 @@ func (f *lockHoldFlags) heldScript(a *cli.App, cmd *cobra.Command) holding.Scrip
 // warnOfShortGrace warns if the session timeout is too short for the grace period that the user requested.
 func warnOfShortGrace(a *cli.App, requested time.Duration, held *recipes.Held) {
 	if grace := held.Grace(); grace < requested {
-		a.Notice(fmt.Sprintf("--grace %v is reduced to %v by the session timeout of %v, so a longer step may overlap with the next holder; "+
+		a.IO.Notice(fmt.Sprintf("--grace %v is reduced to %v by the session timeout of %v, so a longer step may overlap with the next holder; "+
 			"raise --session-timeout, or write with --fenced", requested, grace.Truncate(time.Millisecond), held.Conn().SessionTimeout()))
 	}
 }
@@ -175,7 +175,7 @@ func printLockVariables(a *cli.App, held *recipes.Held, file string, env []strin
 	for _, name := range []string{envLocks, lockenv.LocksVariable} { // these list all the script's locks
 		lock[name] = lockenv.Lookup(env, name)
 	}
-	return a.Print(render.Text{
+	return a.IO.Print(render.Text{
 		Text:  envAfterHold(a.Shell.Getenv, file, lock).shellCommand(),
 		Value: heldLock{held.Path(), held.Node(), held.Fence(), file},
 	})

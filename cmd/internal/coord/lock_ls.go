@@ -42,28 +42,28 @@ was lost or the machine failed).`,
   zooctl lock ls /locks/nightly --history`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if history {
-					runs, err := status.History(ctx, conn, a.Path(args[0]))
+					runs, err := status.History(ctx, conn, a.Shell.Path(args[0]))
 					if errors.Is(err, ops.ErrNoNode) {
-						return &cli.Failure{Op: cli.CommandName(cmd), Path: a.Path(args[0]), Err: errNoHistory, Hint: keepHistory.With(a.Path(args[0]))}
+						return &cli.Failure{Op: cli.CommandName(cmd), Path: a.Shell.Path(args[0]), Err: errNoHistory, Hint: keepHistory.With(a.Shell.Path(args[0]))}
 					}
 					if err != nil {
 						return err
 					}
-					return a.Print(historyView(runs, a.Terminal))
+					return a.IO.Print(historyView(runs, a.IO.Terminal))
 				}
 
-				queue, err := recipes.Contenders(ctx, conn, a.Path(args[0]))
+				queue, err := recipes.Contenders(ctx, conn, a.Shell.Path(args[0]))
 				if err != nil {
 					return err
 				}
 
 				// Table output is printed even for an unknown layout, because an empty table still has its heading.
-				if len(queue) == 0 && noticeUnknownLayout(ctx, a, cmd, conn, a.Path(args[0])) && a.Output != "table" {
+				if len(queue) == 0 && noticeUnknownLayout(ctx, a, cmd, conn, a.Shell.Path(args[0])) && a.IO.Output != "table" {
 					return nil
 				}
-				return a.Print(queueView(queue))
+				return a.IO.Print(queueView(queue))
 			})
 		},
 	}

@@ -51,14 +51,14 @@ Exit codes:
 
 			paths := make([]string, len(args))
 			for i, arg := range args {
-				paths[i] = a.Path(arg)
+				paths[i] = a.Shell.Path(arg)
 			}
 
-			ctx, cancel := a.WithTimeout(cmd.Context())
+			ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 			defer cancel()
 			kept, released, err := releaseLocks(ctx, cmd, files, paths)
 			line := envAfterRelease(a.Shell.Getenv, kept, released).shellCommand()
-			return errors.Join(a.Print(render.Text{Text: line, Value: releasedLocks{released}}), err)
+			return errors.Join(a.IO.Print(render.Text{Text: line, Value: releasedLocks{released}}), err)
 		},
 	}
 }

@@ -85,7 +85,7 @@ Exit codes:
 // checkDurationAfterTryFlag rejects "--try 5", where 5 looks like a timeout but would be parsed as another lock path.
 func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) error {
 	var try token.Token // set if the previous word contained --try or -n
-	for _, t := range a.ParsedLine().Tokens {
+	for _, t := range a.Line.Parsed().Tokens {
 		if t.Kind == token.DoubleDash || len(paths) == 1 {
 			break
 		}

@@ -31,15 +31,15 @@ machine can run it at every boot.`,
 				return err
 			}
 
-			p.Path = a.Path(args[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
+			p.Path = a.Shell.Path(args[0])
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
 				if p.Changed, err = recipes.GivePermit(ctx, conn, p.Path, p.ID); err != nil {
 					return err
 				}
 				if !p.Changed {
-					a.Notice(p.ID + " has no permit from 'semaphore take' for the semaphore " + p.Path) // not advice: it names the kind of permit
+					a.IO.Notice(p.ID + " has no permit from 'semaphore take' for the semaphore " + p.Path) // not advice: it names the kind of permit
 				}
-				return a.Print(render.Silent{Value: p})
+				return a.IO.Print(render.Silent{Value: p})
 			})
 		},
 	}

@@ -68,13 +68,13 @@ counts.`,
   zooctl semaphore ls -o json /limits/downloads`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				n, holders, waiters, err := recipes.Permits(ctx, conn, a.Path(args[0]))
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				n, holders, waiters, err := recipes.Permits(ctx, conn, a.Shell.Path(args[0]))
 				if err != nil {
 					return err
 				}
 				rows := append(contenderRows("holds", holders), contenderRows("waits", waiters)...)
-				return a.Print(render.Listed[contenderRow]{Value: semaphoreStatus{n, max(n-len(holders), 0), rows}, Table: contenderTable(rows)})
+				return a.IO.Print(render.Listed[contenderRow]{Value: semaphoreStatus{n, max(n-len(holders), 0), rows}, Table: contenderTable(rows)})
 			})
 		},
 	}

@@ -70,10 +70,10 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--try and --wait cannot be used together")
 			}
 
-			p.Path = a.Path(args[0])
-			err := a.Await(cmd, w, p.Path, "no permit is free; "+a.Addressed(listHolders.With(p.Path)), func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
-				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.Notice)()
-				opts := recipes.LockOptions{Try: try || now, Guard: true, KeepParents: true, OnMessage: a.Notice}
+			p.Path = a.Shell.Path(args[0])
+			err := a.Sessions.Await(cmd, w, p.Path, "no permit is free; "+a.IO.Addressed(listHolders.With(p.Path)), func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
+				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.IO.Notice)()
+				opts := recipes.LockOptions{Try: try || now, Guard: true, KeepParents: true, OnMessage: a.IO.Notice}
 				p.Changed, err = request.Take(ctx, conn, p.Path, p.ID, opts)
 				return err
 			})
@@ -81,7 +81,7 @@ Exit codes:
 				return err
 			}
 
-			return a.Print(render.Silent{Value: p})
+			return a.IO.Print(render.Silent{Value: p})
 		},
 	}
 

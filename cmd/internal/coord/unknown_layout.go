@@ -22,7 +22,7 @@ const maxLayoutChildren = 1000
 // in a wait queue, and reports whether it did. Systems such as HBase elect their leaders with such znodes, so
 // "no leader" would be wrong. Read errors are ignored, because the notice must not change the exit code.
 func noticeUnknownLayout(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) bool {
-	if !a.Terminal || display.IsStructured(a.Output) {
+	if !a.IO.Terminal || display.IsStructured(a.IO.Output) {
 		return false
 	}
 
@@ -33,7 +33,7 @@ func noticeUnknownLayout(ctx context.Context, a *cli.App, cmd *cobra.Command, co
 		}
 		if _, _, justJoined := recipelayout.SplitLockName(ops.Base(v.Path)); v.Depth == 0 || !justJoined {
 			found := "found ephemeral znodes, such as " + render.Escape(v.Path) + ", in a layout that this command does not recognize; "
-			a.Notice(cli.Label(cli.CommandName(cmd), path) + found + a.Addressed(showUnknownLayout.With(path)))
+			a.IO.Notice(cli.Label(cli.CommandName(cmd), path) + found + a.IO.Addressed(showUnknownLayout.With(path)))
 			return true
 		}
 	}

@@ -24,7 +24,7 @@ func TestWaitTimeoutReportsUnreachableServers(t *testing.T) {
 	withCommand := func(a *cli.App) *cobra.Command {
 		var w cli.WaitFlag
 		cutOff := &cobra.Command{Use: "cut-off", Annotations: spec.Reads(), RunE: func(c *cobra.Command, _ []string) error {
-			return a.Await(c, w, "/gate", "the barrier is still closed", func(ctx context.Context, conn *ops.Conn, _ bool) error {
+			return a.Sessions.Await(c, w, "/gate", "the barrier is still closed", func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				_ = conn.Close()
 				<-ctx.Done()
 				return ctx.Err()

@@ -25,9 +25,9 @@ that the shell runs.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			secret := append(args, "")[1]
 			if secret != "" && !aclparse.IsSecretReference(secret) && !a.Shell.Interactive && !a.Shell.Script && a.Shell.Sources == 0 {
-				a.Warn("addauth: warning: other users can read the -c argument in the process list: give the secret as @FILE or env:VAR")
+				a.IO.Warn("addauth: warning: other users can read the -c argument in the process list: give the secret as @FILE or env:VAR")
 			}
-			return cli.AddIdentity(a, cmd, args[0], secret)
+			return a.Sessions.AddIdentity(cmd, args[0], secret)
 		},
 	}
 

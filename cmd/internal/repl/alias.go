@@ -81,7 +81,7 @@ func (f *aliasFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	for _, name := range slices.Sorted(maps.Keys(a.Shell.Aliases)) {
 		all = append(all, alias{name, shell.Quote(a.Shell.Aliases[name])})
 	}
-	return a.Print(render.Table[alias]{
+	return a.IO.Print(render.Table[alias]{
 		Rows: render.Rows(all),
 		Columns: []render.Column[alias]{
 			{Name: "name", Cell: func(a alias) any { return a.Name }},

@@ -34,10 +34,10 @@ must match exactly one znode.`,
 			case len(args) == 1 && args[0] == "-":
 				to = a.Shell.PreviousDir
 			case len(args) == 1:
-				to, glob = a.Path(args[0]), a.Pattern(args[0])
+				to, glob = a.Shell.Path(args[0]), a.Shell.Pattern(args[0])
 			}
 
-			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			err := a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				_, err := conn.Stat(ctx, to)
 				if errors.Is(err, ops.ErrNoNode) && pattern.HasMeta(glob) {
 					to, err = onlyMatch(ctx, conn, glob)

@@ -96,7 +96,7 @@ func (cc *childCache) children(ctx context.Context, a *cli.App, path string) ([]
 
 // list returns the cache entry for path, which may still be loading.
 func (cc *childCache) list(a *cli.App, path string) (*znodeList, error) {
-	chosen, err := a.ChosenEnsemble()
+	chosen, err := a.Sessions.ChosenEnsemble()
 	if err != nil {
 		return nil, err
 	}
@@ -148,9 +148,9 @@ func (cc *childCache) connect(a *cli.App) *listSession {
 	cc.session = s
 
 	// Copy the App, because the session outlives this completion request.
-	own := *a
+	own := a.Clone()
 	cc.wg.Go(func() { // exits when the session is closed or lost
-		s.conn, s.err = own.Keep(s.ctx, false).OpenWith(s.ctx, func(c *ops.Config) {
+		s.conn, s.err = own.Sessions.Keep(s.ctx, false).OpenWith(s.ctx, func(c *ops.Config) {
 			c.ConnectTimeout = max(c.ConnectTimeout, listTimeout)
 		})
 		close(s.dialDone)

@@ -33,7 +33,7 @@ func TestCacheOfChildZnodeNamesRemovesItsWatchesWhenIdle(t *testing.T) {
 	defer z.close()
 	read := func(path string) []string {
 		t.Helper()
-		names, err := z.children(t.Context(), &a, path)
+		names, err := z.children(t.Context(), a, path)
 		require.NoError(t, err)
 		return names
 	}

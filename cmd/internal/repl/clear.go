@@ -21,10 +21,10 @@ Nothing is printed if the output is a pipe or a file.`,
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Local(spec.ShellOnly),
 		RunE: func(*cobra.Command, []string) error {
-			if !a.Terminal || a.Shell.Getenv("TERM") == "dumb" {
+			if !a.IO.Terminal || a.Shell.Getenv("TERM") == "dumb" {
 				return nil
 			}
-			_, err := io.WriteString(a.Out, "\x1b[H\x1b[2J")
+			_, err := io.WriteString(a.IO.Out, "\x1b[H\x1b[2J")
 			return err
 		},
 	}

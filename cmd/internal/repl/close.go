@@ -19,6 +19,6 @@ The next command opens a new session.`,
   close`,
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Reads(spec.ShellOnly),
-		RunE:        func(cmd *cobra.Command, _ []string) error { return cli.EndSession(cmd.Context(), a) },
+		RunE:        func(cmd *cobra.Command, _ []string) error { return a.Sessions.EndSession(cmd.Context()) },
 	})
 }

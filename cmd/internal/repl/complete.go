@@ -92,10 +92,10 @@ func complete(ctx context.Context, a *cli.App, root *cobra.Command, words []stri
 	return near
 }
 
-// suggest is like [cli.App.Suggest], but it takes command names from root instead of building all commands again.
+// suggest is like [cli.Completer.Suggest], but it takes command names from root instead of building all commands again.
 func suggest(ctx context.Context, a *cli.App, root *cobra.Command, words []string) (list []shell.Suggestion, file bool) {
 	if len(words) > 1 || strings.HasPrefix(words[0], "-") {
-		return a.Suggest(ctx, words)
+		return cli.NewCompleter(a).Suggest(ctx, words)
 	}
 	for _, c := range root.Commands() {
 		if !c.Hidden && strings.HasPrefix(c.Name(), words[0]) {
@@ -129,7 +129,7 @@ func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 	name := strings.TrimPrefix(text, "@")
 	dir, stem := filepath.Split(name)
 	typed := strings.TrimSuffix(text, stem)
-	dir = a.LocalPath(dir)
+	dir = a.Shell.LocalPath(dir)
 	files, _ := os.ReadDir(cmp.Or(dir, ".")) // completion shows no errors
 	files = slices.DeleteFunc(files, func(f os.DirEntry) bool {
 		return !strings.HasPrefix(f.Name(), stem) || (stem == "" && f.Name()[0] == '.')
@@ -208,7 +208,7 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 
 	about := cc.describe(names, all.pathOf)
 	// The description determines whether a space or a slash follows an accepted name.
-	if i := slices.Index(names, stem); (total == 1 || i >= 0) && about[max(i, 0)].fetchedAt.IsZero() && !a.PromptState().Disconnected {
+	if i := slices.Index(names, stem); (total == 1 || i >= 0) && about[max(i, 0)].fetchedAt.IsZero() && !a.Sessions.PromptState().Disconnected {
 		completion.Report(cmd.Context(), completion.Pending)
 	}
 
@@ -256,7 +256,7 @@ type childNames struct {
 
 // namesBelow returns the names that can follow dir, which may have wildcards if cmd accepts them.
 func (cc *childCache) namesBelow(cmd *cobra.Command, a *cli.App, dir string) (childNames, error) {
-	glob := a.Pattern(dir)
+	glob := a.Shell.Pattern(dir)
 	if pattern.HasMeta(glob) && spec.Of(cmd).Takes(spec.Pattern) {
 		paths, err := cc.readSample(cmd.Context(), a, "children of "+glob, func(ctx context.Context, conn *ops.Conn) ([]string, error) {
 			return sample.Children(ctx, conn, glob)

@@ -28,7 +28,7 @@ responds.`,
   connect`,
 		GroupID:           cli.GroupShell,
 		Annotations:       spec.Reads(spec.Word.Optional(), spec.ShellOnly, spec.ExitCodes(exit.BadData)),
-		ValidArgsFunction: a.CompleteEnsembles,
+		ValidArgsFunction: cli.NewCompleter(a).Ensembles,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var next cli.Ensemble
 			if len(args) == 1 {
@@ -38,13 +38,13 @@ responds.`,
 			}
 
 			// The old ensemble may be unreachable, which must not prevent the switch.
-			_ = cli.EndSession(cmd.Context(), a)
+			_ = a.Sessions.EndSession(cmd.Context())
 			if next.Count() > 0 {
 				switchTo(a, next)
-				a.Line.Target = nil
+				a.Sessions.Resolved = nil
 			}
 
-			err = a.Do(cmd, func(context.Context, *ops.Conn) error { return nil })
+			err = a.Sessions.Do(cmd, func(context.Context, *ops.Conn) error { return nil })
 			// The default hint suggests --servers, which would apply to only one command.
 			if _, hint := outcome.Of(err); errors.Is(err, ops.ErrNoServer) && hint.Flag == "servers" {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: connectElsewhere.With()}

@@ -72,7 +72,7 @@ func (f *demoFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return cli.UsageErrorf(cmd, "--empty and --seed cannot be used together")
 	}
 
-	typed := a.CanPrompt() && a.Terminal
+	typed := a.IO.CanPrompt && a.IO.Terminal
 	source, err := locationflags.OpenSeed(cmd.Context(), a, cmd, &f.cluster)
 	if err != nil {
 		return err
@@ -81,11 +81,11 @@ func (f *demoFlags) run(a *cli.App, cmd *cobra.Command) error {
 	cluster, status, connectFlag, err := startDemo(cmd.Context(), f.cluster, typed)
 	source.Close()
 	if err != nil {
-		return a.ClusterError(cmd.Context(), cmd, "", err)
+		return cli.ClusterError(cmd.Context(), cmd, "", err)
 	}
 
 	a.Shell.Demo = cluster
-	a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
+	a.Sessions.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
 	code := runDemo(cmd.Context(), a, status, connectFlag, typed && !f.empty && !locationflags.HasSeed(cmd))
 	a.Shell.Close()
 	a.Shell.Demo = nil
@@ -93,7 +93,7 @@ func (f *demoFlags) run(a *cli.App, cmd *cobra.Command) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTimeout)
 	defer cancel()
 	if err := cluster.Down(ctx, false); err != nil {
-		return a.ClusterError(ctx, cmd, "", err)
+		return cli.ClusterError(ctx, cmd, "", err)
 	}
 	return cli.Exit(code)
 }
@@ -129,18 +129,18 @@ func unusedName(stem string) string {
 // runDemo prints the greeting and runs the shell. withShop adds the sample application under /shop.
 func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, connectFlag string, withShop bool) int {
 	if err := os.Mkdir(filepath.Join(s.Dir, cli.DemoRecords), 0o700); err != nil {
-		return a.Report(ctx, err)
+		return a.Reporter.Report(ctx, err)
 	}
 	suggestions := ""
 	if withShop {
 		leave, err := seed.OpenShop(ctx, s.Servers)
 		if err != nil {
-			return a.Report(ctx, err)
+			return a.Reporter.Report(ctx, err)
 		}
 		defer leave()
 		suggestions = seed.ShopSuggestions
 	}
-	if !a.CanPrompt() {
+	if !a.IO.CanPrompt {
 		return runPiped(ctx, a)
 	}
 	servers := fmt.Sprintf("%d servers are", len(s.Servers))
@@ -148,9 +148,9 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, connectFlag
 		servers = "1 server is"
 	}
 	// Not advice: this is a greeting, so the command in it is not a hint constant.
-	fmt.Fprintf(a.Err, "%s ready after %v at\n  %s\nIn another terminal: zooctl %s ls /\n%s",
+	fmt.Fprintf(a.IO.Err, "%s ready after %v at\n  %s\nIn another terminal: zooctl %s ls /\n%s",
 		servers, s.ReadyIn.Round(time.Millisecond), strings.Join(s.Servers, ","), connectFlag, suggestions)
 	// Not advice: this line continues the greeting.
-	fmt.Fprintln(a.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
+	fmt.Fprintln(a.IO.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
 	return runShell(ctx, a, "")
 }

@@ -11,12 +11,12 @@ import (
 // runPiped runs the commands on stdin. If stdin is empty, as in CI or a container without a terminal, it
 // explains how to use the demo, because a silent exit would look like a bug.
 func runPiped(ctx context.Context, a *cli.App) int {
-	in := &observedReader{Reader: a.In}
-	a.In = in
+	in := &observedReader{Reader: a.IO.In}
+	a.IO.In = in
 	status := runShell(ctx, a, "")
 	if status == 0 && !in.hasData.Load() {
-		a.Notice("demo opens a shell on a throw-away ensemble, but there is no terminal and stdin is empty")
-		a.Notice("run it in a terminal, or pipe commands into it, one per line")
+		a.IO.Notice("demo opens a shell on a throw-away ensemble, but there is no terminal and stdin is empty")
+		a.IO.Notice("run it in a terminal, or pipe commands into it, one per line")
 	}
 	return status
 }

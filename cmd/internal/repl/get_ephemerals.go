@@ -32,8 +32,8 @@ This command requires ZooKeeper 3.6 or later. To list another session's ephemera
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.ShellOnly, spec.IfEmpty("no ephemeral znodes")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			prefix := a.Path(append(args, "/")[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			prefix := a.Shell.Path(append(args, "/")[0])
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				paths, err := conn.Ephemerals(ctx)
 				if err != nil {
 					return err
@@ -47,7 +47,7 @@ This command requires ZooKeeper 3.6 or later. To list another session's ephemera
 					}
 				}
 
-				return a.Print(render.Table[ephemeralRow]{
+				return a.IO.Print(render.Table[ephemeralRow]{
 					Rows: render.Rows(all),
 					Columns: []render.Column[ephemeralRow]{
 						{Name: "path", Cell: func(e ephemeralRow) any { return render.Path(e.Path) }},

@@ -44,7 +44,7 @@ command N for editing, or !! to recall the last command.`,
 				all = all[max(0, len(all)-n):]
 			}
 
-			return a.Print(render.Table[historyEntry]{
+			return a.IO.Print(render.Table[historyEntry]{
 				Rows: render.Rows(all),
 				Columns: []render.Column[historyEntry]{
 					{Name: "number", Cell: func(t historyEntry) any { return t.Number }},

@@ -27,7 +27,7 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 	a.Shell.CompletePath = lists.completePath
 	a.Shell.ReadForCompletion = lists.readForCompletion
 
-	reporter := newSessionReporter(s.Beside(), a.Window, palette.Enabled(a.Shell.Getenv), lists.reload)
+	reporter := newSessionReporter(s.Beside(), a.IO.Window, palette.Enabled(a.Shell.Getenv), lists.reload)
 	defer reporter.close()
 	a.Shell.Shells = append(a.Shell.Shells, s)
 	a.Shell.Opened = reporter.onSessionOpened
@@ -35,7 +35,7 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 
 	s.Prompt = func() string {
 		startFreshRow(a) // the prompt would overwrite output that does not end with a newline
-		reporter.afterCommand(a.PromptState().Session)
+		reporter.afterCommand(a.Sessions.PromptState().Session)
 		return prompt(a)
 	}
 
@@ -67,7 +67,7 @@ func invalidateAfterWrites(a *cli.App, s *shell.Shell, lists *childCache) {
 	redirect, system := s.Redirect, s.System
 
 	s.Redirect = func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
-		if spec.Of(a.Nested(a.Streams()).Command(expandAlias(a, words))).Access != spec.AccessRead {
+		if spec.Of(a.Clone().Command(expandAlias(a, words))).Access != spec.AccessRead {
 			defer lists.invalidate()
 		}
 		return redirect(ctx, words, in, out)
@@ -83,14 +83,14 @@ func invalidateAfterWrites(a *cli.App, s *shell.Shell, lists *childCache) {
 // startFreshRow moves the cursor to the next row unless it is already in the first column. It prints a full
 // row of spaces, which wraps only if the cursor was further right, and then a carriage return.
 func startFreshRow(a *cli.App) {
-	if columns, _ := a.Window(); columns > 0 && a.Shell.Getenv("TERM") != "dumb" {
-		fmt.Fprintf(a.Out, "%*s\r\x1b[K", columns, "")
+	if columns, _ := a.IO.Window(); columns > 0 && a.Shell.Getenv("TERM") != "dumb" {
+		fmt.Fprintf(a.IO.Out, "%*s\r\x1b[K", columns, "")
 	}
 }
 
 // runShellrc sources the user's shellrc file, if it exists. The shell starts even if that fails.
 func runShellrc(ctx context.Context, a *cli.App) {
-	dir := a.Dirs().Config
+	dir := a.Shell.Dirs().Config
 	if dir == "" {
 		return
 	}

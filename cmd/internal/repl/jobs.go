@@ -21,7 +21,7 @@ commands are stopped when the shell exits.`,
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Local(spec.ShellOnly, spec.IfEmpty("no background jobs")),
 		RunE: func(*cobra.Command, []string) error {
-			return a.Print(render.Table[*cli.Job]{
+			return a.IO.Print(render.Table[*cli.Job]{
 				Rows: render.Rows(a.Shell.Jobs.List()),
 				Columns: []render.Column[*cli.Job]{
 					{Name: "number", Cell: func(j *cli.Job) any { return j.Number }},

@@ -24,9 +24,9 @@ Events that occur while printing is off are not shown later.`,
 			muted := &a.Shell.Watches.Muted
 			switch {
 			case len(args) == 0 && muted.Load():
-				return a.Print(render.Text{Text: "printwatches is off", Value: map[string]bool{"on": false}})
+				return a.IO.Print(render.Text{Text: "printwatches is off", Value: map[string]bool{"on": false}})
 			case len(args) == 0:
-				return a.Print(render.Text{Text: "printwatches is on", Value: map[string]bool{"on": true}})
+				return a.IO.Print(render.Text{Text: "printwatches is on", Value: map[string]bool{"on": true}})
 			case args[0] != "on" && args[0] != "off":
 				return cli.UsageErrorf(cmd, "expected on or off, got %q", args[0])
 			}

@@ -17,7 +17,7 @@ func newPwd(a *cli.App) *cobra.Command {
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Local(spec.ShellOnly),
 		RunE: func(*cobra.Command, []string) error {
-			return a.PrintPath(a.Shell.Dir)
+			return a.IO.PrintPath(a.Shell.Dir)
 		},
 	}
 }

@@ -73,14 +73,14 @@ func (h *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	// Ask before running a line from an earlier shell. zkCli.sh restarts its numbering on each run, so the user may
 	// mean another line.
 	if !slices.Contains(h.lines, line) {
-		if !a.CanPrompt() {
+		if !a.IO.CanPrompt {
 			return cli.UsageErrorf(cmd, "line %d is from an earlier shell session: use !%[1]d to recall it", n)
 		}
-		if err := a.Confirm(cmd.Context(), "Line "+strconv.Itoa(n)+" is from an earlier shell: "+line+"."); err != nil {
+		if err := a.IO.Confirm(cmd.Context(), "Line "+strconv.Itoa(n)+" is from an earlier shell: "+line+"."); err != nil {
 			return err
 		}
 	} else if a.Shell.Typed != nil {
-		a.Notice("redo: " + line)
+		a.IO.Notice("redo: " + line)
 	}
 
 	h.running = append(h.running, n)

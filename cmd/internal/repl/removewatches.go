@@ -28,7 +28,7 @@ A watch that runs a command is not removed. Use 'kill' to stop it.`,
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Local(spec.Znode, spec.ShellOnly, spec.ExitCodes(exit.NotFound)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			znode := path.Clean(a.Path(args[0]))
+			znode := path.Clean(a.Shell.Path(args[0]))
 			all = all || !slices.Contains(only[:], true)
 			if !a.Shell.Watches.Remove(func(k watches.Key) bool {
 				return k.Ensemble == a.Shell.Ensemble && k.Path == znode && (all || only[k.Kind])

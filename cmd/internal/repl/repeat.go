@@ -36,7 +36,7 @@ last run.`,
 				return cli.UsageErrorf(cmd, "%q is %v", args[1], err)
 			}
 
-			a.NoPager = true
+			a.IO.NoPager = true
 			status := 0
 			for i := range n {
 				if err := cmp.Or(scriptInterruption(a), context.Cause(cmd.Context())); err != nil {
@@ -70,7 +70,7 @@ func completeCommand(a *cli.App, n int) cobra.CompletionFunc {
 
 		directive := cobra.ShellCompDirectiveNoFileComp
 		var all []string
-		list, _ := a.Suggest(cmd.Context(), append(args[n:len(args):len(args)], word))
+		list, _ := cli.NewCompleter(a).Suggest(cmd.Context(), append(args[n:len(args):len(args)], word))
 		for _, s := range list {
 			all = append(all, cobra.CompletionWithDesc(s.Text, s.Description))
 			if s.Open {

@@ -41,7 +41,7 @@ func (cc *childCache) readForCompletion(cmd *cobra.Command, a *cli.App, key stri
 	}
 
 	shell.Later(ctx)
-	conn, err := a.Conn(ctx)
+	conn, err := a.Sessions.Conn(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func (cc *childCache) readSample(ctx context.Context, a *cli.App, key string, re
 // startSample returns the cache entry for key, which may still be loading. The read outlives the completion request,
 // because each key press cancels the previous request.
 func (cc *childCache) startSample(a *cli.App, key string, read sampleFunc) (*cachedSample, error) {
-	chosen, err := a.ChosenEnsemble()
+	chosen, err := a.Sessions.ChosenEnsemble()
 	if err != nil {
 		return nil, err
 	}

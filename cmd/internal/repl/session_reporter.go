@@ -79,17 +79,17 @@ func (r *sessionReporter) close() {
 }
 
 // onSessionOpened starts monitoring a new session.
-func (r *sessionReporter) onSessionOpened(a *cli.App, conn *ops.Conn) {
-	c, err := a.DialConfig(r.ctx, 0)
+func (r *sessionReporter) onSessionOpened(sessions *cli.Sessions, conn *ops.Conn) {
+	c, err := sessions.DialConfig(r.ctx, 0)
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
 	}
 
 	// Make the session current now rather than at the next prompt, since the command may run for a long time.
-	if a.Line.Ensemble.Count() == 0 {
+	if !sessions.NamesEnsemble() {
 		r.afterCommand(conn)
 	}
-	ensemble := a.Line.Target.Label()
+	ensemble := sessions.Resolved.Label()
 	r.wg.Go(func() { r.monitor(c, conn, ensemble) }) // exits when the session is lost or the reporter is closed
 }
 

@@ -72,11 +72,11 @@ between commands if a value does not end with one.`,
 				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
 			}
 
-			if err := a.CheckEnsembleConflict(); err != nil {
+			if err := a.Sessions.CheckEnsembleConflict(); err != nil {
 				return err
 			}
 
-			a.KeepEnsemble()
+			a.Sessions.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // clear the flags' selection, so that 'use' can switch ensembles
 
 			if cmd.Flags().Changed("command") {
@@ -97,12 +97,12 @@ between commands if a value does not end with one.`,
 // runShell runs the shell, interactively on a terminal or as a script from stdin, and returns its exit code.
 func runShell(ctx context.Context, a *cli.App, history string) int {
 	s := newTopLevelShell(ctx, a)
-	if a.CanPrompt() && a.Terminal {
+	if a.IO.CanPrompt && a.IO.Terminal {
 		return runInteractive(ctx, a, s, history)
 	}
 
 	a.Shell.Script = true
-	if a.CanPrompt() {
+	if a.IO.CanPrompt {
 		s.In = input.Reader(ctx, s.In) // detects lines that the terminal has truncated
 	}
 
@@ -117,12 +117,12 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 // reportStoppedScript says at which line a script failed. The error has been printed by then, so the message cannot
 // be part of a JSON error. It is omitted if a program may parse that error.
 func reportStoppedScript(a *cli.App, prefix string, line int) {
-	_, onTerminal := statusline.AsTerminal(a.Err)
-	isJSON := a.Output == "json" || a.Shell.LastErrorIsJSON.Load()
+	_, onTerminal := statusline.AsTerminal(a.IO.Err)
+	isJSON := a.IO.Output == "json" || a.Shell.LastErrorIsJSON.Load()
 	if isJSON && !onTerminal {
 		return
 	}
-	a.Notice(fmt.Sprintf("%sthe script stopped at line %d; the remaining lines did not run", prefix, line))
+	a.IO.Notice(fmt.Sprintf("%sthe script stopped at line %d; the remaining lines did not run", prefix, line))
 }
 
 // newTopLevelShell creates the top-level shell and initializes the shell state in a.
@@ -135,14 +135,14 @@ func newTopLevelShell(ctx context.Context, a *cli.App) *shell.Shell {
 		a.Shell.RunningLine = line
 	}
 
-	async := a.Nested(a.Streams())
-	if a.Terminal {
-		async.Err = s.Beside()
+	async := a.Clone()
+	if a.IO.Terminal {
+		async.IO.Err = s.Beside()
 	}
 
 	a.Shell.InShell = true
 	a.Shell.Redo = earlier.redo
-	a.Shell.Watches = &watches.Set{Out: s.Beside(), Terminal: a.Terminal, Notice: async.Notice}
+	a.Shell.Watches = &watches.Set{Out: s.Beside(), Terminal: a.IO.Terminal, Notice: async.IO.Notice}
 	return s
 }
 
@@ -153,14 +153,14 @@ func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 		return status
 	}
 
-	ctx, stop := cli.WhileRead(ctx, a.Out)
+	ctx, stop := cli.WhileRead(ctx, a.IO.Out)
 	defer stop()
 	return a.Shell.Watches.AwaitLast(ctx)
 }
 
 // newCommandShell returns a shell whose commands inherit a's settings and streams.
 func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
-	line := a.Nested(a.Streams())
+	line := a.Clone()
 
 	var s *shell.Shell
 	async := func() io.Writer {
@@ -179,10 +179,10 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 	var writer pipeWriter
 	redirect := func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
 		nextCommand()
-		command := line.Nested(line.Streams())
-		command.InRedirected = in != nil
+		command := line.Clone()
+		command.IO.InRedirected = in != nil
 
-		this := line.Streams()
+		this := line.IO.Streams
 		switch {
 		case in != nil:
 			this.In = in
@@ -193,7 +193,7 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 
 		ensureNewline(line)
 		if out == nil {
-			if status, started := cli.StartIfLasting(ctx, command, async, expandAlias(line, words)); started {
+			if status, started := startIfLasting(ctx, command, async, expandAlias(line, words)); started {
 				return status
 			}
 			return runWithAliases(ctx, command.Nested(this), words)
@@ -217,13 +217,12 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		return root
 	})
 
-	atPrompt := func() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
 	s = &shell.Shell{
-		In:         a.In,
-		Out:        a.Out,
-		Err:        a.Err,
+		In:         a.IO.In,
+		Out:        a.IO.Out,
+		Err:        a.IO.Err,
 		Prompt:     func() string { return prompt(a) },
-		Warn:       func() bool { return a.PromptState().Protected },
+		Warn:       func() bool { return a.Sessions.PromptState().Protected },
 		Run:        func(ctx context.Context, words []string) int { return redirect(ctx, words, nil, nil) },
 		Redirect:   redirect,
 		ReadsInput: func(words []string) bool { return readsInput(line.Command(expandAlias(line, words))) },
@@ -232,28 +231,28 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 				nextCommand()
 				ensureNewline(line)
 				if !line.Shell.Script {
-					in = line.In
+					in = line.IO.In
 				}
 			}
-			return runSystem(ctx, line.Nested(line.Streams()), text, in, &writer)
+			return runSystem(ctx, line.Clone(), text, in, &writer)
 		},
 		FindCommand: func(words []string) ([]int, bool) { return findCommand(root(), a.Shell.Aliases, words) },
 		IsMissingPath: func(words []string, word string) bool {
-			return atPrompt() && cli.IsMissingPath(ctx, line, expandAlias(line, words), word)
+			return a.Shell.AtPrompt() && isMissingPath(ctx, line, expandAlias(line, words), word)
 		},
 		ProbePath: func(ctx context.Context, words []string, word string) (bool, error) {
-			if atPrompt() {
+			if a.Shell.AtPrompt() {
 				return false, nil
 			}
-			return cli.DeletesMissingPath(ctx, line, expandAlias(line, words), word)
+			return deletesMissingPath(ctx, line, expandAlias(line, words), word)
 		},
 		MayPrompt: func(words []string) bool {
 			words = expandAlias(line, words)
 			isService := slices.Contains(words, "--watch") // it may never print anything
-			return atPrompt() && !isService && spec.Has(line.Command(words), spec.UsesMutationPipeline)
+			return a.Shell.AtPrompt() && !isService && spec.Has(line.Command(words), spec.UsesMutationPipeline)
 		},
 		Check: func(words []string, systemCommand string) error {
-			if !atPrompt() {
+			if !a.Shell.AtPrompt() {
 				return nil
 			}
 			return checkLocalRemoval(expandAlias(line, words), systemCommand, a.Shell.Dir)
@@ -266,19 +265,19 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 			if _, ok := errors.AsType[*shell.SyntaxError](err); ok || errors.Is(err, input.ErrTruncated) {
 				err = &cli.Failure{Op: "shell", Err: &cli.UsageError{Reason: err.Error()}}
 			}
-			return line.Report(context.Background(), err)
+			return line.Reporter.Report(context.Background(), err)
 		},
-		OnMessage:      line.Notice,
+		OnMessage:      line.IO.Notice,
 		Leave:          func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
-		SuspendSignals: cli.Signals(a).Suspend,
+		SuspendSignals: a.Shell.Signals().Suspend,
 		Secret:         target.HoldsSecret,
-		Busy:           cli.Signals(a).AreLeftToChild,
+		Busy:           a.Shell.Signals().AreLeftToChild,
 		Interrupted:    func() error { return scriptInterruption(a) },
 	}
 
 	s.Start = func(ctx context.Context, words []string) int {
 		nextCommand()
-		return line.StartJob(ctx, async(), expandAlias(line, words))
+		return startBackgroundJob(ctx, line, async(), expandAlias(line, words))
 	}
 	return s
 }
@@ -288,7 +287,7 @@ func scriptInterruption(a *cli.App) error {
 	if a.Shell.Interactive {
 		return nil
 	}
-	return cli.Signals(a).Interruption()
+	return a.Shell.Signals().Interruption()
 }
 
 // readsInput reports whether cmd, or the child command it runs, can read from a pipe. After "|", any other
@@ -301,27 +300,27 @@ func readsInput(cmd *cobra.Command) bool {
 // owns the terminal while it runs, and its processes are cleaned up when it exits.
 func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader, writer *pipeWriter) int {
 	var env []string
-	if t, err := a.Target(ctx); err == nil { // the command may not need an ensemble
-		env = a.ShellEnvironment(t)
+	if t, err := a.Sessions.Target(ctx); err == nil { // the command may not need an ensemble
+		env = a.Sessions.ShellEnvironment(t)
 	} else if e := a.Shell.Ensemble; e.Count() > 0 {
 		// A nested zooctl must fail too, rather than fall back to another ensemble.
 		env = append(os.Environ(), target.SelectionEnv(e)...)
 	}
 
-	run := cli.Child(a, shellquote.ShellCommand(text), env)
+	run := a.Processes.Child(shellquote.ShellCommand(text), env)
 	run.Stdin = in
 	writer.interruptWith(&run, a.Shell)
 	run.SurvivorsHint = "" // a system command takes no zooctl flags
 
 	o, err := runner.Run(ctx, run, nil)
-	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
+	return a.Reporter.Report(ctx, a.Processes.ChildResult(ctx, nil, "", o, err))
 }
 
 // ensureNewline prints a newline if the previous output in a script did not end with one. Znode data is
 // printed verbatim, and the next output must not look like part of it.
 func ensureNewline(a *cli.App) {
 	if a.Shell.Script && a.Shell.MidLine {
-		_, _ = io.WriteString(a.Out, "\n") // the next write reports the error
+		_, _ = io.WriteString(a.IO.Out, "\n") // the next write reports the error
 		a.Shell.MidLine = false
 	}
 }
@@ -331,7 +330,7 @@ const minPromptPathWidth = 20
 
 // prompt returns the prompt: the ensemble, the working directory, and whether writes are restricted.
 func prompt(a *cli.App) string {
-	s := a.PromptState()
+	s := a.Sessions.PromptState()
 
 	state := ""
 	if s.ReadOnly {
@@ -343,7 +342,7 @@ func prompt(a *cli.App) string {
 
 	start := state + s.Name + " "
 	dir := a.Shell.Dir
-	if columns, _ := a.Window(); columns > 0 { // leave about half of the row for the command
+	if columns, _ := a.IO.Window(); columns > 0 { // leave about half of the row for the command
 		room := max(columns/2-render.Width(start), minPromptPathWidth)
 		dir = elide.Name(palette.Text{Plain: dir}, nil, room, render.Width).Plain
 	}
@@ -352,13 +351,13 @@ func prompt(a *cli.App) string {
 
 // historyFile returns the history file of the current context, or "" if there is no state directory.
 func historyFile(a *cli.App) string {
-	dir := a.Dirs().State
+	dir := a.Shell.Dirs().State
 	if dir == "" {
 		return ""
 	}
 
 	name := "history"
-	if context := a.PromptState().Context; context != "" {
+	if context := a.Sessions.PromptState().Context; context != "" {
 		name += "-" + url.PathEscape(context)
 	}
 	return filepath.Join(dir, name)

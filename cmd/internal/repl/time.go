@@ -24,10 +24,10 @@ code is returned unchanged.`,
 		Annotations:       spec.Local(spec.Word, spec.Word.ZeroOrMore(), spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		ValidArgsFunction: completeCommand(a, 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			a.NoPager = true // time spent in a pager would be counted
+			a.IO.NoPager = true // time spent in a pager would be counted
 			start := time.Now()
 			status := runWithAliases(cmd.Context(), a, args)
-			fmt.Fprintf(a.Err, "took %v\n", time.Since(start).Round(10*time.Microsecond))
+			fmt.Fprintf(a.IO.Err, "took %v\n", time.Since(start).Round(10*time.Microsecond))
 			return cli.Exit(status)
 		},
 	}

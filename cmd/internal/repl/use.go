@@ -34,7 +34,7 @@ credentials.`,
   use zk1:2181/app`,
 		GroupID:           cli.GroupShell,
 		Annotations:       spec.Local(spec.Word, spec.ShellOnly, spec.ExitCodes(exit.BadData, exit.NotFound)),
-		ValidArgsFunction: a.CompleteEnsembles,
+		ValidArgsFunction: cli.NewCompleter(a).Ensembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named, err := ensembleToUse(a, cmd, args[0], strings.Contains(args[0], ":"))
 			if err == nil {
@@ -47,7 +47,7 @@ credentials.`,
 
 func switchTo(a *cli.App, e cli.Ensemble) {
 	a.Shell.PreviousEnsemble = a.Shell.Ensemble
-	a.UseEnsemble(e)
+	a.Sessions.UseEnsemble(e)
 	a.Shell.Dir, a.Shell.PreviousDir = "/", ""
 }
 
@@ -63,7 +63,7 @@ func ensembleToUse(a *cli.App, cmd *cobra.Command, name string, mayBeServers boo
 		return a.Shell.PreviousEnsemble, nil
 	}
 
-	named, err := a.NamedEnsemble(name)
+	named, err := a.Sessions.NamedEnsemble(name)
 	switch {
 	case err == nil:
 		return named, nil

@@ -9,7 +9,7 @@ import (
 // userSeesNotices reports whether a notice reaches a terminal, next to a result in a format for people. Remarks that
 // would be noise in a log depend on it.
 func userSeesNotices(a *cli.App) bool {
-	_, onTerminal := statusline.AsTerminal(a.Err)
-	forPeople := display.IsTextOrTable(a.Output)
-	return onTerminal && forPeople && !a.Quiet
+	_, onTerminal := statusline.AsTerminal(a.IO.Err)
+	forPeople := display.IsTextOrTable(a.IO.Output)
+	return onTerminal && forPeople && !a.IO.Quiet
 }

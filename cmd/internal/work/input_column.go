@@ -22,7 +22,7 @@ const (
 // With -o wide, the column has no limit. It then comes last, so that one long input does not widen every row.
 func withInputColumn[T any](a *cli.App, limit int, input func(T) []byte, columns []render.Column[T]) []render.Column[T] {
 	index := 1
-	if a.Output == "wide" {
+	if a.IO.Output == "wide" {
 		index = len(columns)
 		limit = math.MaxInt
 	}

@@ -46,7 +46,7 @@ func lacksServerOrSession(err error) bool {
 // --connect-timeout if that is longer. Without a limit, producers that cron starts would pile up during an outage.
 func outageLimit(ctx context.Context, a *cli.App) (time.Duration, error) {
 	// DialConfig has the timeout too, but it rereads the secrets, and a pipe can be read only once.
-	t, err := a.Target(ctx)
+	t, err := a.Sessions.Target(ctx)
 	if err != nil {
 		return 0, err
 	}

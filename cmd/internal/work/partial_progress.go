@@ -16,7 +16,7 @@ import (
 // pastTense describe the work, as in "item" and "deleted". It prints nothing if err is nil or n is 0.
 func reportPartialProgress(ctx context.Context, a *cli.App, cmd *cobra.Command, err error, n int, noun, pastTense string) {
 	if err != nil && n > 0 {
-		a.ErrorWarning(display.PartialProgress(ctx, cli.CommandName(cmd), a.Path(cmd.Flags().Arg(0)), display.CountPhrase(n, noun, pastTense), err))
+		a.IO.ErrorWarning(display.PartialProgress(ctx, cli.CommandName(cmd), a.Shell.Path(cmd.Flags().Arg(0)), display.CountPhrase(n, noun, pastTense), err))
 	}
 }
 

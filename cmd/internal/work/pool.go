@@ -42,7 +42,7 @@ init, submit and worker create the pool if it does not exist. The other commands
 
 // runPoolOp runs f within --timeout, and adds the pool's path to its errors.
 func runPoolOp(a *cli.App, cmd *cobra.Command, path string, f func(ctx context.Context, conn *ops.Conn) error) error {
-	return wrapPoolError(cmd, path, a.Do(cmd, f))
+	return wrapPoolError(cmd, path, a.Sessions.Do(cmd, f))
 }
 
 // wrapPoolError adds the command name and the pool's path to err, unless err already carries such context or has

@@ -33,7 +33,7 @@ Exit codes:
   zooctl pool cancel /jobs --all`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, ids := a.Path(args[0]), args[1:]
+			path, ids := a.Shell.Path(args[0]), args[1:]
 			switch {
 			case all && len(ids) > 0:
 				return cli.UsageErrorf(cmd, "--all and TASK cannot be used together")
@@ -44,7 +44,7 @@ Exit codes:
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) (err error) {
 				if all {
 					if ids, err = pool.CancelAll(ctx, conn, path); err == nil {
-						a.Notice(fmt.Sprintf("cancelled tasks: %d", len(ids)))
+						a.IO.Notice(fmt.Sprintf("cancelled tasks: %d", len(ids)))
 					}
 					reportPartialProgress(ctx, a, cmd, err, len(ids), "task", "cancelled")
 				} else {
@@ -54,7 +54,7 @@ Exit codes:
 					return err
 				}
 
-				return a.Print(render.Silent{Value: ids})
+				return a.IO.Print(render.Silent{Value: ids})
 			})
 		},
 	}

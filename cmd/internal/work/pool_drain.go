@@ -34,9 +34,9 @@ Exit codes:
   zooctl pool drain /jobs -w 5m`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
+			path := a.Shell.Path(args[0])
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
-				sessions := a.Keep(ctx, true)
+				sessions := a.Sessions.Keep(ctx, true)
 				sessions.FailAfterDataLoss = true
 				sessions.Borrow(conn)
 				defer sessions.Close()
@@ -44,14 +44,14 @@ Exit codes:
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
 				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers did not exit in time")
 				err := waitThroughOutages(ctx, sessions, wait, errTimeout, func(conn *ops.Conn) error {
-					defer waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for workers to finish their tasks and leave "+path))()
-					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), conn, a.WaitLeft(wait))
+					defer waitreason.Show(a.IO.Err, a.IO.Quiet, waitreason.Text("waiting for workers to finish their tasks and leave "+path))()
+					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), conn, a.Line.WaitLeft(wait))
 				})
 				if err != nil {
 					return err
 				}
 
-				return a.Print(render.Silent{Value: args[1:]})
+				return a.IO.Print(render.Silent{Value: args[1:]})
 			})
 		},
 	}

@@ -51,7 +51,7 @@ func (f *poolInitFlags) run(a *cli.App, cmd *cobra.Command, args []string) error
 		return cli.UsageErrorf(cmd, "--keep must be between 1 and %d bytes of output per task", pool.MaxOutput)
 	}
 
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	given := f.settings
 	if !cmd.Flags().Changed("tries") {
 		given.Tries = 0
@@ -70,7 +70,7 @@ func (f *poolInitFlags) run(a *cli.App, cmd *cobra.Command, args []string) error
 		if err := cmp.Or(err, json.Unmarshal(data, &f.settings)); err != nil {
 			return err
 		}
-		return a.Print(render.Silent{Value: struct {
+		return a.IO.Print(render.Silent{Value: struct {
 			Path string `json:"path"`
 			pool.Settings
 		}{path, f.settings}})

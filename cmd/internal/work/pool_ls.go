@@ -42,7 +42,7 @@ a member may be missing from the list.`,
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
+			path := a.Shell.Path(args[0])
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				lines, err := pool.List(ctx, conn, path, states)
 				if isOtherLayout(err) && !cmd.Flags().Changed("state") {
@@ -52,7 +52,7 @@ a member may be missing from the list.`,
 					return err
 				}
 
-				showsEveryInput := a.Output == "wide" || display.IsStructured(a.Output) || (a.Output == "table" && a.Terminal)
+				showsEveryInput := a.IO.Output == "wide" || display.IsStructured(a.IO.Output) || (a.IO.Output == "table" && a.IO.Terminal)
 				if showsEveryInput {
 					if err := pool.ReadInputs(ctx, conn, path, lines); err != nil {
 						return err
@@ -60,12 +60,12 @@ a member may be missing from the list.`,
 				}
 
 				var backlog *waitreason.Backlog
-				forPeople := a.Terminal && !display.IsStructured(a.Output)
+				forPeople := a.IO.Terminal && !display.IsStructured(a.IO.Output)
 				if forPeople && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.State == "waiting" || l.State == "ready" }) {
 					backlog, _ = waitreason.ReadBacklog(ctx, conn, path) // the list is useful without the reasons
 				}
 
-				return a.Print(tasksView(a, lines, backlog))
+				return a.IO.Print(tasksView(a, lines, backlog))
 			})
 		},
 	}
@@ -83,7 +83,7 @@ a member may be missing from the list.`,
 func tasksView(a *cli.App, lines []pool.Line, backlog *waitreason.Backlog) render.View {
 	// Dead tasks come last in the list.
 	firstDead := slices.IndexFunc(lines, func(l pool.Line) bool { return l.State == "dead" })
-	if a.Terminal && a.Output == "text" && firstDead > 0 {
+	if a.IO.Terminal && a.IO.Output == "text" && firstDead > 0 {
 		return render.Parts{Views: []render.View{tasksTable(a, lines[:firstDead], backlog), tasksTable(a, lines[firstDead:], backlog)}}
 	}
 	return tasksTable(a, lines, backlog)
@@ -103,12 +103,12 @@ func tasksTable(a *cli.App, lines []pool.Line, backlog *waitreason.Backlog) rend
 	}
 
 	hasReason := slices.ContainsFunc(lines, func(l pool.Line) bool { return whyCell(backlog, l) != "" })
-	if a.Terminal && hasReason {
+	if a.IO.Terminal && hasReason {
 		columns = moveColumn(columns, "why", 2)
 	}
 
 	hasInput := slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
-	if a.Output == "wide" || (a.Terminal && hasInput) {
+	if a.IO.Output == "wide" || (a.IO.Terminal && hasInput) {
 		columns = withInputColumn(a, maxInputInTable, func(l pool.Line) []byte { return l.Payload }, columns)
 	}
 	return render.Table[pool.Line]{Rows: render.Rows(lines), Columns: columns}
@@ -143,12 +143,12 @@ func listShardKeys(ctx context.Context, a *cli.App, conn *ops.Conn, path string,
 	}
 
 	// The usual notice for an empty result is about tasks.
-	if len(keys) == 0 && a.Terminal && display.IsText(a.Output) {
-		a.Notice(cli.Label("pool ls", path) + "no key has a member")
+	if len(keys) == 0 && a.IO.Terminal && display.IsText(a.IO.Output) {
+		a.IO.Notice(cli.Label("pool ls", path) + "no key has a member")
 		return nil
 	}
 
-	return a.Print(render.Table[status.ShardKey]{
+	return a.IO.Print(render.Table[status.ShardKey]{
 		Rows: render.Rows(keys),
 		Columns: []render.Column[status.ShardKey]{
 			{Name: "key", Cell: func(k status.ShardKey) any { return k.Key }},

@@ -57,10 +57,10 @@ other processes until the fault is over.`,
 			}
 
 			if len(argv) > 0 && hasPlaceholder(argv, "{}") {
-				a.Notice(`{} is not replaced; if you mean the key, run the command as sh -c '…', and write "$ZOOCTL_KEY"`)
+				a.IO.Notice(`{} is not replaced; if you mean the key, run the command as sh -c '…', and write "$ZOOCTL_KEY"`)
 			}
 
-			path := a.Path(args[0])
+			path := a.Shell.Path(args[0])
 			return wrapPoolError(cmd, path, runPoolShard(a, cmd, path, args[1:], opts, health, argv))
 		},
 	}
@@ -68,7 +68,7 @@ other processes until the fault is over.`,
 	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process (default: host name and PID; alias: --id)")
 	spec.AliasFlag(cmd.Flags(), "name", "id")
 	health.Add(cmd, "once it has passed, three failures in a row restart the key's command on the same host")
-	a.RunFlags(cmd, runner.SurvivorsFail)
+	a.Processes.RunFlags(cmd, runner.SurvivorsFail)
 
 	return cmd
 }
@@ -82,13 +82,13 @@ func runPoolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, op
 
 	run.Survivors = run.Survivors.ForService()
 	run.Liveness = health.ForJob(run)
-	opts.OnMessage = a.Notice
+	opts.OnMessage = a.IO.Notice
 	opts.Do = shard.Command(run)
 
-	sessions := a.Keep(cmd.Context(), true)
+	sessions := a.Sessions.Keep(cmd.Context(), true)
 	defer sessions.Close()
 	err = sessions.Run(cmd.Context(), func(conn *ops.Conn) error {
-		a.StartGuard(conn)
+		a.Processes.StartGuard(conn)
 		sdnotify.Ready("sharing the keys of " + path)
 		return shard.Join(cmd.Context(), conn, path, keys, opts)
 	})

@@ -37,7 +37,7 @@ paused because its --health check fails. A paused worker has 0 slots.`,
   zooctl pool status /jobs -f`,
 		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
+			path := a.Shell.Path(args[0])
 			if follow {
 				return wrapPoolError(cmd, path, followPool(cmd.Context(), a, path))
 			}
@@ -47,7 +47,7 @@ paused because its --health check fails. A paused worker has 0 slots.`,
 				if err != nil {
 					return err
 				}
-				return a.Print(poolView(s))
+				return a.IO.Print(poolView(s))
 			})
 		},
 	}
@@ -128,11 +128,11 @@ const sparklineWidth = 40
 
 // followPool prints the pool's status every second until ctx is cancelled or a non-transient error occurs.
 func followPool(ctx context.Context, a *cli.App, path string) error {
-	if !a.Terminal {
-		cli.ReportOutages(a)
+	if !a.IO.Terminal {
+		a.Sessions.ReportOutages()
 	}
 
-	conn, err := a.Conn(ctx)
+	conn, err := a.Sessions.Conn(ctx)
 	if err != nil {
 		return err
 	}
@@ -157,8 +157,8 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 		}
 	}
 
-	if !a.Terminal || !display.IsText(a.Output) {
-		return a.Print(render.Stream[poolSample]{
+	if !a.IO.Terminal || !display.IsText(a.IO.Output) {
+		return a.IO.Print(render.Stream[poolSample]{
 			Events: samples,
 			Columns: []render.Column[poolSample]{
 				{Name: "time", Cell: func(s poolSample) any { return s.Time }},
@@ -173,7 +173,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 		})
 	}
 
-	defer a.HoldNotices()()
+	defer a.Shell.HoldNotices()()
 	var rates []float64
 	for s, err := range samples {
 		if err != nil {
@@ -182,10 +182,10 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 		rates = append(rates[max(len(rates)-sparklineWidth, 0):], s.Rate)
 
 		// Move the cursor to the top left corner and clear the screen.
-		if _, err := io.WriteString(a.Out, "\x1b[H\x1b[2J"); err != nil {
+		if _, err := io.WriteString(a.IO.Out, "\x1b[H\x1b[2J"); err != nil {
 			return err
 		}
-		if err := a.Print(poolView(s.Status, render.Field{Name: "rate", Value: fmt.Sprintf("%.1f/s %s", s.Rate, screen.Sparkline(rates, sparklineWidth))})); err != nil {
+		if err := a.IO.Print(poolView(s.Status, render.Field{Name: "rate", Value: fmt.Sprintf("%.1f/s %s", s.Rate, screen.Sparkline(rates, sparklineWidth))})); err != nil {
 			return err
 		}
 	}

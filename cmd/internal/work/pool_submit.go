@@ -79,14 +79,14 @@ Exit codes:
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ExitCodes(exit.CannotCreate), spec.ReadsInput),
 		Args:        cli.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			path := a.Shell.Path(args[0])
+			err := a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				ids, err := s.submit(ctx, a, cmd, conn, path, args[1:])
 				if err != nil {
 					return err
 				}
 
-				err = a.Print(render.Stream[submittedTask]{
+				err = a.IO.Print(render.Stream[submittedTask]{
 					Events: ids,
 					Columns: []render.Column[submittedTask]{
 						{Name: "task", Cell: func(t submittedTask) any { return t.Task }},
@@ -133,15 +133,15 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 
 	hasEmptyID := cmd.Flags().Changed("id") && s.ID == ""
 	if hasEmptyID && !s.ifMissing && !s.retryDead {
-		a.ErrorNotice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
+		a.IO.ErrorNotice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
 	}
 	if cmd.Flags().Changed("after") && len(s.After) == 0 && !s.retryDead {
-		a.ErrorNotice("--after is empty, so the task has no dependencies; check the variable, or leave --after out")
+		a.IO.ErrorNotice("--after is empty, so the task has no dependencies; check the variable, or leave --after out")
 	}
 
-	s.submitter.OnMessage = a.Notice
+	s.submitter.OnMessage = a.IO.Notice
 	add := func(list []pool.Task) ([]string, error) {
-		return s.submitter.Submit(cli.Disposable(ctx, a), conn, path, list)
+		return s.submitter.Submit(a.Sessions.Disposable(ctx), conn, path, list)
 	}
 	if s.ifMissing {
 		add = func(list []pool.Task) ([]string, error) { return s.submitMissing(ctx, a, conn, path, list) }
@@ -162,12 +162,12 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case len(args) > 1 || (readsManyTasks && hasValueArg):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: expected one task, or tasks from stdin")
 	case s.json:
-		list, err := s.readJSONTasks(a.Input())
+		list, err := s.readJSONTasks(a.IO.Input())
 		if err != nil {
 			return nil, err
 		}
 		if s.withoutPayload > 0 {
-			a.Notice(fmt.Sprintf(`tasks with a missing or null "payload": %d; they get empty input, so write "payload":"" if that is intended`, s.withoutPayload))
+			a.IO.Notice(fmt.Sprintf(`tasks with a missing or null "payload": %d; they get empty input, so write "payload":"" if that is intended`, s.withoutPayload))
 		}
 		return s.yieldNames(add(list)), nil
 	case s.stdinItems.enabled() && s.ID != "":
@@ -211,11 +211,11 @@ func (s *submission) retry(ctx context.Context, conn *ops.Conn, path string, nam
 func (s *submission) warnOfUnusedFlags(a *cli.App, cmd *cobra.Command) {
 	for _, flag := range []string{"priority", "tags", "after", "tries", "file"} {
 		if cmd.Flags().Changed(flag) {
-			a.ErrorWarning("--" + flag + " has no effect with --again, which retries a task unchanged; submit a new task to change it")
+			a.IO.ErrorWarning("--" + flag + " has no effect with --again, which retries a task unchanged; submit a new task to change it")
 		}
 	}
 	if cmd.Flags().Changed("id") && s.ID == "" {
-		a.ErrorWarning("--id is empty, so it does not limit which tasks are retried; check the variable, or leave --id out")
+		a.IO.ErrorWarning("--id is empty, so it does not limit which tasks are retried; check the variable, or leave --id out")
 	}
 }
 
@@ -227,7 +227,7 @@ func (s *submission) submitMissing(ctx context.Context, a *cli.App, conn *ops.Co
 		return ids, err
 	}
 
-	a.Notice(fmt.Sprintf("skipped tasks that are in the pool already: %d", len(list)-len(ids)))
+	a.IO.Notice(fmt.Sprintf("skipped tasks that are in the pool already: %d", len(list)-len(ids)))
 	ids = nil
 	for _, t := range list {
 		ids = append(ids, t.ID)
@@ -260,7 +260,7 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 			return
 		}
 
-		sessions := a.Keep(ctx, false)
+		sessions := a.Sessions.Keep(ctx, false)
 		sessions.Borrow(first)
 		defer sessions.Close()
 

@@ -101,7 +101,7 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--forget cannot be used with task names: another process may be waiting for those tasks")
 			}
 
-			w.Path = a.Path(args[0])
+			w.Path = a.Shell.Path(args[0])
 			w.Tasks = args[1:]
 			w.wait = spec.WaitOf(cmd)
 			return runPoolOp(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, cmd, conn) })
@@ -120,7 +120,7 @@ Exit codes:
 }
 
 func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn) error {
-	sessions := a.Keep(ctx, true)
+	sessions := a.Sessions.Keep(ctx, true)
 	sessions.FailAfterDataLoss = true
 	sessions.Borrow(conn)
 	defer sessions.Close()
@@ -134,8 +134,8 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 		return err
 	}
 
-	if w.printsRawText(a) && !a.Terminal && w.separators.Missing() {
-		a.Notice("pool wait: the results were printed without a separator; end each task's output with a newline, or use -o json")
+	if w.printsRawText(a) && !a.IO.Terminal && w.separators.Missing() {
+		a.IO.Notice("pool wait: the results were printed without a separator; end each task's output with a newline, or use -o json")
 	}
 	if err := w.reportDeadTasks(a, list); err != nil {
 		return err
@@ -158,13 +158,13 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 		return nil
 	}
 	if userSeesNotices(a) {
-		a.Notice(w.summary(a, cmd, list, forget))
+		a.IO.Notice(w.summary(a, cmd, list, forget))
 	}
 	return cli.Exit(exit.No)
 }
 
 // printsRawText reports whether stdout carries only the tasks' output, and so cannot show that some of it is missing.
-func (w *poolWait) printsRawText(a *cli.App) bool { return w.outputOnly && a.Output == "text" }
+func (w *poolWait) printsRawText(a *cli.App) bool { return w.outputOnly && a.IO.Output == "text" }
 
 // summary returns a message that counts the dead tasks in list. removed says whether their results have been deleted.
 func (w *poolWait) summary(a *cli.App, cmd *cobra.Command, list []pool.Result, removed bool) string {
@@ -186,13 +186,13 @@ func (w *poolWait) summary(a *cli.App, cmd *cobra.Command, list []pool.Result, r
 	if removed {
 		return text
 	}
-	return text + "; " + a.Addressed(handleDeadTasks.With(w.Path))
+	return text + "; " + a.IO.Addressed(handleDeadTasks.With(w.Path))
 }
 
 // reportDeadTasks prints the reason and input of each dead task, unless stdout shows enough. After --forget, this
 // is the only copy of the input, so it bypasses the message queue, which may drop lines, and must be written.
 func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
-	if !w.outputOnly && (!w.forget || a.Quiet || display.IsStructured(a.Output)) {
+	if !w.outputOnly && (!w.forget || a.IO.Quiet || display.IsStructured(a.IO.Output)) {
 		return nil
 	}
 
@@ -201,10 +201,10 @@ func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
 			continue
 		}
 		line := fmt.Sprintf("zooctl: task %q is dead (it failed permanently): %s", r.Task, r.Why)
-		if !a.Quiet { // the input may be a secret
+		if !a.IO.Quiet { // the input may be a secret
 			line += fmt.Sprintf("; its input was %q", r.Payload)
 		}
-		if _, err := fmt.Fprintln(a.Err, render.Escape(line)); err != nil && w.forget {
+		if _, err := fmt.Fprintln(a.IO.Err, render.Escape(line)); err != nil && w.forget {
 			return err
 		}
 	}
@@ -214,21 +214,21 @@ func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
 func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *target.Sessions, onResult func(pool.Result) error) (list []pool.Result, err error) {
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks finished in time")
 	err = waitThroughOutages(ctx, sessions, w.wait.Limit, errTimeout, func(conn *ops.Conn) error {
-		defer waitreason.Report(waitreason.NoWorker(conn, w.Path), func(line string) { a.Notice(a.Addressed(line)) })()
+		defer waitreason.Report(waitreason.NoWorker(conn, w.Path), func(line string) { a.IO.Notice(a.IO.Addressed(line)) })()
 		progress := waitreason.PoolProgress(conn, w.Path, w.Tasks)
-		hide := waitreason.Show(a.Err, a.Quiet, progress)
+		hide := waitreason.Show(a.IO.Err, a.IO.Quiet, progress)
 		defer func() { hide() }()
 
 		w.OnResult = onResult
-		if onResult != nil && a.Terminal { // each result replaces the progress bar
+		if onResult != nil && a.IO.Terminal { // each result replaces the progress bar
 			w.OnResult = func(r pool.Result) error {
 				hide()
-				defer func() { hide = waitreason.Show(a.Err, a.Quiet, progress) }()
+				defer func() { hide = waitreason.Show(a.IO.Err, a.IO.Quiet, progress) }()
 				return onResult(r)
 			}
 		}
 
-		list, err = w.Wait(w.wait.Context(ctx, errTimeout), conn, a.WaitLeft(w.wait.Limit))
+		list, err = w.Wait(w.wait.Context(ctx, errTimeout), conn, a.Line.WaitLeft(w.wait.Limit))
 		return err
 	})
 	return list, err
@@ -246,9 +246,9 @@ func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *targ
 		w.separators.Add(r.Output)
 	}
 	if w.outputOnly {
-		return list, a.Print(outputView(list))
+		return list, a.IO.Print(outputView(list))
 	}
-	return list, a.Print(resultsView(a, list))
+	return list, a.IO.Print(resultsView(a, list))
 }
 
 // errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
@@ -256,7 +256,7 @@ var errNotPrinted = errors.New("the result was not printed")
 
 // printAsCompleted prints each result as soon as its task finishes, and returns the final results.
 func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
-	ctx, stop := cli.WhileRead(ctx, a.Out)
+	ctx, stop := cli.WhileRead(ctx, a.IO.Out)
 	defer stop()
 
 	var list []pool.Result
@@ -280,16 +280,16 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 
 	if !w.printsRawText(a) {
 		columns := taskResultColumns()
-		if a.Terminal {
+		if a.IO.Terminal {
 			columns = withInputColumn(a, maxInputInStream, taskInput, columns)
 		}
-		err := a.Print(render.Stream[taskResult]{Events: outcomes, Columns: columns})
+		err := a.IO.Print(render.Stream[taskResult]{Events: outcomes, Columns: columns})
 		return list, err
 	}
 
 	for o, err := range outcomes {
 		if err == nil {
-			err = a.Print(outputView([]pool.Result{o.Result}))
+			err = a.IO.Print(outputView([]pool.Result{o.Result}))
 		}
 		if err != nil {
 			return nil, err
@@ -301,14 +301,14 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 // warnOfTruncation warns if the beginning of a printed task output was truncated.
 func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	cut := slices.DeleteFunc(slices.Clone(printed), func(r pool.Result) bool { return r.Cut == 0 })
-	if len(cut) == 0 || (!w.outputOnly && !display.IsStructured(a.Output)) {
+	if len(cut) == 0 || (!w.outputOnly && !display.IsStructured(a.IO.Output)) {
 		return
 	}
 	line := fmt.Sprintf("warning: the output of task %q exceeded the size limit and was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)
 	if len(cut) > 1 {
 		line += fmt.Sprintf(" (%d tasks have cut output)", len(cut))
 	}
-	a.Warn(line + "; " + a.Addressed(keepMore.With(w.Path, pool.MaxOutput)))
+	a.IO.Warn(line + "; " + a.IO.Addressed(keepMore.With(w.Path, pool.MaxOutput)))
 }
 
 // outputView returns only the tasks' output.
@@ -327,12 +327,12 @@ func outputView(list []pool.Result) render.View {
 func resultsView(a *cli.App, list []pool.Result) render.View {
 	columns := taskResultColumns()
 	dead := deadResults(list)
-	if a.Terminal && a.Output == "text" && len(dead) > 0 {
+	if a.IO.Terminal && a.IO.Output == "text" && len(dead) > 0 {
 		columns = slices.DeleteFunc(columns, func(c render.Column[taskResult]) bool { return c.Name == "why" })
 		return render.Parts{Views: []render.View{resultsTable(list, columns), resultsTable(dead, deadTaskColumns(a, dead))}}
 	}
 
-	if a.Terminal && hasInput(dead) {
+	if a.IO.Terminal && hasInput(dead) {
 		columns = withInputColumn(a, maxInputInTable, taskInput, columns)
 	}
 	return resultsTable(list, columns)

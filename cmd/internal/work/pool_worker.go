@@ -81,16 +81,16 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 		return err
 	}
 
-	ctx, acceptCtx, stop := cli.WorkerSignals(a)
+	ctx, acceptCtx, stop := a.Processes.WorkerSignals()
 	defer stop()
 	idle := waitreason.IdleInPool(path)
-	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
+	defer idle.Report(a.IO.Err, a.IO.Quiet, &run, a.IO.Notice)()
 	opts.Do = pool.Command(run, pool.WithPlaceholder(replace), pool.WithStreams(streams))
 	opts.Drain = acceptCtx.Done()
 	opts.Health, opts.Every = health.ForWorker(run)
-	opts.OnMessage, opts.OnWarning = a.Notice, a.Warn
+	opts.OnMessage, opts.OnWarning = a.IO.Notice, a.IO.Warn
 
-	sessions := a.Keep(ctx, !opts.UntilEmpty)
+	sessions := a.Sessions.Keep(ctx, !opts.UntilEmpty)
 	if opts.UntilEmpty {
 		sessions.FailAfterDataLoss, ctx = true, rollback.WithDetector(ctx)
 	}
@@ -102,7 +102,7 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 			return err
 		}
 
-		a.StartGuard(conn)
+		a.Processes.StartGuard(conn)
 		idle.Conn.Store(conn)
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)
@@ -128,14 +128,14 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 // it does not inherit stdin, and signals are not forwarded to it. parallelCommand fails if the executable
 // cannot be found.
 func parallelCommand(a *cli.App, cmd *cobra.Command, argv []string) (runner.Command, error) {
-	t, err := a.Target(cmd.Context())
+	t, err := a.Sessions.Target(cmd.Context())
 	if err != nil {
 		return runner.Command{}, err
 	}
 	if !runner.Supported() {
 		return runner.Command{}, runner.ErrUnsupported
 	}
-	run := a.ChildCommand(t, argv)
+	run := a.Processes.ChildCommand(t, argv)
 	run.Stdin = nil
 	run.IgnoreSignals = true
 	return run, run.Check()

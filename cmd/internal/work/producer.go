@@ -42,7 +42,7 @@ func newProducer(ctx context.Context, a *cli.App, first *ops.Conn, at queue.Plac
 		return nil, err
 	}
 
-	p.sessions = a.Keep(ctx, false)
+	p.sessions = a.Sessions.Keep(ctx, false)
 	p.sessions.Borrow(first)
 	return p, nil
 }
@@ -114,7 +114,7 @@ func (p *producer) pushOn(ctx context.Context, conn *ops.Conn, items [][]byte) (
 		}
 		return "waiting for room in the queue " + p.place.Path, nil
 	}
-	defer waitreason.Show(p.app.Err, p.app.Quiet || p.opts.Wait == 0, reason)()
+	defer waitreason.Show(p.app.IO.Err, p.app.IO.Quiet || p.opts.Wait == 0, reason)()
 
 	return p.queue.PushInBatches(ctx, items, p.opts)
 }

@@ -73,7 +73,7 @@ func (f *queueFlags) arguments(path string) []string {
 
 // runQueueOp runs f on the queue at path, within --timeout.
 func runQueueOp(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f func(ctx context.Context, q *queue.Queue) error) error {
-	return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	return wrapQueueError(cmd, path, a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		q, err := queue.Open(conn, flags.location(path))
 		if err != nil {
 			return err

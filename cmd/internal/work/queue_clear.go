@@ -37,7 +37,7 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
   zooctl queue clear /todo`,
 		Annotations: spec.Writes(spec.Znode, spec.IfEmpty("there is nothing to delete"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c := clearResult{Path: a.Path(args[0])}
+			c := clearResult{Path: a.Shell.Path(args[0])}
 			err := runQueueOp(a, cmd, c.Path, flags, func(ctx context.Context, q *queue.Queue) (err error) {
 				if dryRun {
 					all, err := listQueueItems(ctx, a, q, false)
@@ -48,7 +48,7 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 						return err
 					}
 					all = slices.DeleteFunc(all, func(e listedItem) bool { return e.State == queue.Taken })
-					return a.Print(queueItemsView(a, all, false))
+					return a.IO.Print(queueItemsView(a, all, false))
 				}
 
 				if c.Deleted, c.Kept, err = q.Clear(ctx); err != nil {
@@ -57,9 +57,9 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 				}
 
 				if c.Kept > 0 {
-					a.Notice(fmt.Sprintf("items kept because consumers have claimed them: %d", c.Kept))
+					a.IO.Notice(fmt.Sprintf("items kept because consumers have claimed them: %d", c.Kept))
 				}
-				return a.Print(render.Silent{Value: c})
+				return a.IO.Print(render.Silent{Value: c})
 			})
 			return hintIfPool(cmd, c.Path, err, cancelPoolTasks)
 		},

@@ -75,12 +75,12 @@ func (f *queueDeadFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 	retry := f.retry && !f.dryRun
 	drop := f.drop && !f.dryRun
 	if retry || drop {
-		if err := a.CheckWritable(cmd); err != nil {
+		if err := a.Mutations.CheckWritable(cmd); err != nil {
 			return err
 		}
 	}
 
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	err := runQueueOp(a, cmd, path, f.queue, func(ctx context.Context, q *queue.Queue) error {
 		letters, err := q.Letters(ctx, args[1:])
 		if len(args) > 1 && errors.Is(err, ops.ErrNoNode) {
@@ -96,7 +96,7 @@ func (f *queueDeadFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 		case drop:
 			return applyToDeadLetters(ctx, a, cmd, letters, q.ForgetAll, "deleted")
 		}
-		return a.Print(deadLettersView(a, q, letters))
+		return a.IO.Print(deadLettersView(a, q, letters))
 	})
 	return hintIfPool(cmd, path, err, listDeadPoolTasks)
 }
@@ -126,7 +126,7 @@ func deadLettersView(a *cli.App, q *queue.Queue, letters []queue.Letter) render.
 		{Name: "item", Wide: true, Cell: func(l deadLetter) any { return l.Entry }},
 		{Name: "worker", Wide: true, Cell: func(l deadLetter) any { return l.Worker }},
 	}
-	if a.Terminal {
+	if a.IO.Terminal {
 		input := func(l deadLetter) []byte { return q.Data(l.Letter) }
 		columns = withInputColumn(a, maxInputInTable, input, moveColumn(columns, "why", 1))
 	}

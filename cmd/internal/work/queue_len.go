@@ -29,13 +29,13 @@ long queue.`,
   zooctl queue len /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
+			path := a.Shell.Path(args[0])
 			err := runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Count(ctx)
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Text{Text: strconv.Itoa(n.Items), Value: n})
+				return a.IO.Print(render.Text{Text: strconv.Itoa(n.Items), Value: n})
 			})
 			return hintIfPool(cmd, path, err, countPoolTasks)
 		},

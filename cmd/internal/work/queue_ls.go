@@ -36,7 +36,7 @@ itself. JSON output has the same facts if you pass -l.`,
   zooctl queue ls /todo -o wide`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no items")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
+			path := a.Shell.Path(args[0])
 			return runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				all, err := listQueueItems(ctx, a, q, long)
 				if err != nil {
@@ -44,21 +44,21 @@ itself. JSON output has the same facts if you pass -l.`,
 				}
 
 				var counts queue.Counts
-				if a.Terminal && userSeesNotices(a) {
+				if a.IO.Terminal && userSeesNotices(a) {
 					counts, _ = q.Count(ctx) // the list is useful without the counts
 				}
 				if counts.Dead == 0 {
-					return a.Print(queueItemsView(a, all, long))
+					return a.IO.Print(queueItemsView(a, all, long))
 				}
 
 				// For an empty queue, one notice replaces the usual "no items".
 				notice := deadItemsPhrase(counts.Dead)
 				if len(all) == 0 {
 					notice = "no items are left, but " + notice
-				} else if err := a.Print(queueItemsView(a, all, long)); err != nil {
+				} else if err := a.IO.Print(queueItemsView(a, all, long)); err != nil {
 					return err
 				}
-				a.Notice(cli.Label(cli.CommandName(cmd), path) + notice + "; " + a.Addressed(listDeadLetters.With(flags.arguments(path))))
+				a.IO.Notice(cli.Label(cli.CommandName(cmd), path) + notice + "; " + a.IO.Addressed(listDeadLetters.With(flags.arguments(path))))
 				return nil
 			})
 		},
@@ -87,14 +87,14 @@ type listedItem struct {
 
 // listQueueItems lists a queue. It reads the values of the items only if the output shows them.
 func listQueueItems(ctx context.Context, a *cli.App, q *queue.Queue, long bool) ([]listedItem, error) {
-	isStructured := display.IsStructured(a.Output)
+	isStructured := display.IsStructured(a.IO.Output)
 
 	var (
 		entries []queue.Entry
 		data    [][]byte
 		err     error
 	)
-	if a.Output == "wide" || (long && isStructured) {
+	if a.IO.Output == "wide" || (long && isStructured) {
 		entries, data, err = q.ListWithData(ctx)
 	} else {
 		entries, err = q.List(ctx, long)
@@ -134,7 +134,7 @@ func queueItemsView(a *cli.App, all []listedItem, long bool) render.View {
 		{Name: "state", Cell: func(e listedItem) any { return render.State{Word: e.State, Good: e.State == queue.Taken} }},
 	}
 
-	wide := a.Output == "wide"
+	wide := a.IO.Output == "wide"
 	if long || wide {
 		columns = append(columns,
 			render.Column[listedItem]{Name: "tries", Cell: func(e listedItem) any { return e.Tries }},

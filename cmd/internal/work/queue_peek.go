@@ -28,12 +28,12 @@ Exit codes:
   zooctl queue peek /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
+			return runQueueOp(a, cmd, a.Shell.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				e, data, err := q.Peek(ctx)
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Data{Items: []render.Datum{{Bytes: data, Value: itemJSON{Path: e.Path, Payload: render.Bytes(data)}}}})
+				return a.IO.Print(render.Data{Items: []render.Datum{{Bytes: data, Value: itemJSON{Path: e.Path, Payload: render.Bytes(data)}}}})
 			})
 		},
 	}

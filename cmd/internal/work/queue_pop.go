@@ -68,12 +68,12 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "-n must be at least 1")
 			case opts.all && cmd.Flags().Changed("count"):
 				return cli.UsageErrorf(cmd, "-n and --all cannot be used together")
-			case isStdoutClosed(a.Out):
+			case isStdoutClosed(a.IO.Out):
 				return cli.UsageErrorf(cmd, "stdout is closed, so no item was taken; to discard items, redirect stdout to /dev/null")
 			}
 
-			path := a.Path(args[0])
-			err := wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			path := a.Shell.Path(args[0])
+			err := wrapQueueError(cmd, path, a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				return pop(ctx, a, cmd, conn, flags.location(path), opts)
 			}))
 			return hintIfPool(cmd, path, err, countPoolTasks)
@@ -99,8 +99,8 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 			return err
 		}
 		k = q.NewConsumer()
-		defer waitreason.Show(a.Err, a.Quiet || opts.wait == 0, waitreason.NoItem(conn, at.Path))()
-		if first, err = claimNext(ctx, k, a.WaitLeft(opts.wait)); err != nil {
+		defer waitreason.Show(a.IO.Err, a.IO.Quiet || opts.wait == 0, waitreason.NoItem(conn, at.Path))()
+		if first, err = claimNext(ctx, k, a.Line.WaitLeft(opts.wait)); err != nil {
 			k.Close()
 		}
 		return err
@@ -109,7 +109,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 	if opts.wait == 0 {
 		err = claim(conn)
 	} else {
-		sessions := a.Keep(ctx, true)
+		sessions := a.Sessions.Keep(ctx, true)
 		defer sessions.Close()
 
 		// The prompt keeps its session after Ctrl-C, so a wait on that session would have to outlast an outage to
@@ -191,8 +191,8 @@ func deliver(ctx context.Context, a *cli.App, item *queue.Item, end string) erro
 		Bytes: append(item.Data[:len(item.Data):len(item.Data)], end...),
 		Value: itemJSON{item.Path(), item.Try, render.Bytes(item.Data)},
 	}}}
-	if err := a.Print(view); err != nil {
+	if err := a.IO.Print(view); err != nil {
 		return err
 	}
-	return pipe.AwaitDrained(ctx, a.Out)
+	return pipe.AwaitDrained(ctx, a.IO.Out)
 }

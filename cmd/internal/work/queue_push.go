@@ -78,7 +78,7 @@ items.`,
 
 // run pushes one item, or the items on stdin.
 func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	f.opts.Prioritized = cmd.Flags().Changed("priority")
 
 	if f.stdinItems.lines && f.stdinItems.null {
@@ -88,7 +88,7 @@ func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 		return cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
 	}
 	if cmd.Flags().Changed("id") && f.opts.ID == "" {
-		a.ErrorNotice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
+		a.IO.ErrorNotice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
 	}
 
 	if f.stdinItems.enabled() {
@@ -113,19 +113,19 @@ func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 	// A wait can outlast the session.
 	if f.opts.Wait > 0 {
 		return f.produce(a, cmd, path, func(ctx context.Context, p *producer) error {
-			return p.push(cli.Disposable(ctx, a), [][]byte{data})
+			return p.push(a.Sessions.Disposable(ctx), [][]byte{data})
 		})
 	}
 
 	err = runQueueOp(a, cmd, path, f.queue, func(ctx context.Context, q *queue.Queue) error {
-		n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, f.opts)
+		n, err := q.Push(a.Sessions.Disposable(ctx), [][]byte{data}, f.opts)
 		if err != nil {
 			return err
 		}
 		if n == 0 {
 			reportDuplicate(a, cmd, path, f.opts.ID)
 		}
-		return a.Print(render.Silent{Value: pushResult{path, n}})
+		return a.IO.Print(render.Silent{Value: pushResult{path, n}})
 	})
 	return hintForPush(cmd, path, err)
 }
@@ -134,13 +134,13 @@ func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 // message.
 func reportDuplicate(a *cli.App, cmd *cobra.Command, path, id string) {
 	if userSeesNotices(a) {
-		a.Notice(cli.Label(cli.CommandName(cmd), path) + fmt.Sprintf("skipped, because an item with the ID %q was already pushed today or yesterday", id))
+		a.IO.Notice(cli.Label(cli.CommandName(cmd), path) + fmt.Sprintf("skipped, because an item with the ID %q was already pushed today or yesterday", id))
 	}
 }
 
 // produce calls feed with a producer for the queue at path, and reports how many items it has pushed.
 func (f *queuePushFlags) produce(a *cli.App, cmd *cobra.Command, path string, feed func(context.Context, *producer) error) error {
-	err := a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
+	err := a.Sessions.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
 		p, err := newProducer(ctx, a, first, f.queue.location(path), f.opts)
 		if err != nil {
 			return err
@@ -157,7 +157,7 @@ func (f *queuePushFlags) produce(a *cli.App, cmd *cobra.Command, path string, fe
 		if p.pushed == 0 && f.opts.ID != "" {
 			reportDuplicate(a, cmd, path, f.opts.ID)
 		}
-		return a.Print(render.Silent{Value: pushResult{path, p.pushed}})
+		return a.IO.Print(render.Silent{Value: pushResult{path, p.pushed}})
 	})
 	return hintForPush(cmd, path, wrapQueueError(cmd, path, err))
 }

@@ -86,18 +86,18 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 		return err
 	}
 
-	ctx, acceptCtx, stop := cli.WorkerSignals(a)
+	ctx, acceptCtx, stop := a.Processes.WorkerSignals()
 	defer stop()
 	opts.Stop = acceptCtx.Done()
 	opts.Health, opts.Every = health.ForWorker(run)
-	opts.OnMessage = func(line string) { a.Notice(a.Addressed(line)) }
-	opts.OnWarning = func(line string) { a.Warn(a.Addressed(line)) }
+	opts.OnMessage = func(line string) { a.IO.Notice(a.IO.Addressed(line)) }
+	opts.OnWarning = func(line string) { a.IO.Warn(a.IO.Addressed(line)) }
 
-	sessions := a.Keep(ctx, !opts.Drain)
+	sessions := a.Sessions.Keep(ctx, !opts.Drain)
 	sessions.FailAfterDataLoss = opts.Drain
 
 	idle := waitreason.IdleInQueue(flags.location(path))
-	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
+	defer idle.Report(a.IO.Err, a.IO.Quiet, &run, a.IO.Notice)()
 
 	dial := func(ctx context.Context) (*ops.Conn, error) {
 		conn, err := sessions.OpenForLoop(ctx, sessions.OnOutage)

@@ -67,13 +67,13 @@ func warnOfPlaceholders(a *cli.App, argv []string, replaced, uniqueExpr string) 
 		} else if braces {
 			suggestions = append(suggestions, item+" for {}")
 		}
-		a.Notice(fmt.Sprintf("the worker does not expand GNU parallel's %s; use shell variables instead: run the command with sh -c '…', and write %s",
+		a.IO.Notice(fmt.Sprintf("the worker does not expand GNU parallel's %s; use shell variables instead: run the command with sh -c '…', and write %s",
 			strings.Join(found, " and "), strings.Join(suggestions, ", ")))
 	case !braces || replaced != "":
 	case (runner.Command{Argv: argv}).CheckPlaceholder("{}") != nil:
-		a.Notice("{} is not replaced in a script; if you mean the item, write " + item + " there")
+		a.IO.Notice("{} is not replaced in a script; if you mean the item, write " + item + " there")
 	default:
-		a.Notice("{} is replaced only with -I; if you mean the item, add -I {} before --")
+		a.IO.Notice("{} is replaced only with -I; if you mean the item, add -I {} before --")
 	}
 }
 

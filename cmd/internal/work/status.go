@@ -58,8 +58,8 @@ Exit codes:
 		GroupID:     cli.GroupRecipe,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty(checkServers.With())),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			root := a.Paths(args)[0]
-			err := flags.validate(cmd, a.Output)
+			root := a.Shell.Paths(args)[0]
+			err := flags.validate(cmd, a.IO.Output)
 			if err == nil && flags.follow {
 				return followStatus(cmd, a, root, flags)
 			}
@@ -70,9 +70,9 @@ Exit codes:
 			}
 
 			switch {
-			case a.Output == monitoring.FormatNagios && err != nil:
+			case a.IO.Output == monitoring.FormatNagios && err != nil:
 				return printNagiosFailure(a, err)
-			case a.Output == monitoring.FormatNagios:
+			case a.IO.Output == monitoring.FormatNagios:
 				return printNagiosStatus(a, root, report)
 			case err != nil:
 				return printFailure(cmd.Context(), a, root, err)
@@ -81,8 +81,8 @@ Exit codes:
 			err = printStatus(a, root, report, flags)
 
 			// An empty table comes with its own hint.
-			if len(args) == 0 && len(report.Jobs) > 0 && a.Terminal && userSeesNotices(a) {
-				a.Notice(a.Addressed(alsoCheckServers.With()))
+			if len(args) == 0 && len(report.Jobs) > 0 && a.IO.Terminal && userSeesNotices(a) {
+				a.IO.Notice(a.IO.Addressed(alsoCheckServers.With()))
 			}
 			return err
 		},
@@ -96,8 +96,8 @@ Exit codes:
 
 	token.OnRejected(cmd, func(err error) error {
 		// Nagios treats exit codes above 3 as a missing plugin.
-		if a.ParsedLine().Value("output") == monitoring.FormatNagios {
-			return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
+		if a.Line.Parsed().Value("output") == monitoring.FormatNagios {
+			return monitoring.WriteNagiosUnknown(a.IO.Out, a.Reporter.Explain(err).Reason)
 		}
 		return err
 	})
@@ -120,15 +120,15 @@ func (f statusFlags) validate(cmd *cobra.Command, format string) error {
 }
 
 func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *status.Report, err error) {
-	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	err = a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		report, err = status.Collect(ctx, conn, root, time.Duration(flags.maxAge))
-		if err != nil || a.Output != monitoring.FormatPrometheus {
+		if err != nil || a.IO.Output != monitoring.FormatPrometheus {
 			return err
 		}
 		return report.CountFinished(ctx, conn)
 	})
 	if errors.Is(err, ops.ErrNoNode) {
-		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: missingPathHint(root, a.Output)}
+		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: missingPathHint(root, a.IO.Output)}
 	}
 	return report, err
 }
@@ -160,26 +160,26 @@ const keepIdlePathForNagios hints.Hint = "an idle lock has no znode: keep its pa
 
 // unreadableRootReport returns a report that marks root as unreadable because of err.
 func unreadableRootReport(a *cli.App, root string, err error) *status.Report {
-	reason := errors.New(a.Explain(err).Reason)
+	reason := errors.New(a.Reporter.Explain(err).Reason)
 	return &status.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}
 }
 
 // printFailure prints the verdict "unknown" in machine-readable formats, so that monitoring does not keep a
 // stale result. It returns err.
 func printFailure(ctx context.Context, a *cli.App, root string, err error) error {
-	forPrograms := a.Output == monitoring.FormatPrometheus || display.IsStructured(a.Output)
-	if forPrograms && ctx.Err() == nil && a.Explain(err).Code != exit.Usage {
+	forPrograms := a.IO.Output == monitoring.FormatPrometheus || display.IsStructured(a.IO.Output)
+	if forPrograms && ctx.Err() == nil && a.Reporter.Explain(err).Code != exit.Usage {
 		_ = printReport(a, root, unreadableRootReport(a, root, err)) // err is more useful than a print error
 	}
 	return err
 }
 
 func printReport(a *cli.App, root string, report *status.Report) error {
-	if a.Output == monitoring.FormatPrometheus {
-		_, err := io.WriteString(a.Out, statusMetrics(root, report))
+	if a.IO.Output == monitoring.FormatPrometheus {
+		_, err := io.WriteString(a.IO.Out, statusMetrics(root, report))
 		return err
 	}
-	return a.Print(statusView(a, root, report))
+	return a.IO.Print(statusView(a, root, report))
 }
 
 // printStatus prints a report. It returns an error if some znodes were unreadable or, with --older, if a

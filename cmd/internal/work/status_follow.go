@@ -27,17 +27,17 @@ const pauseFactor = 4
 
 // followStatus implements 'status -f'. It runs until it is interrupted or fails.
 func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) error {
-	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
+	ctx, stop := cli.WhileRead(cmd.Context(), a.IO.Out)
 	defer stop()
 	cmd.SetContext(ctx)
 
 	reports := statusReports(cmd, a, root, flags)
-	if !a.Terminal || !display.IsText(a.Output) {
-		cli.ReportOutages(a)
-		return a.Print(changeStream(a, reports))
+	if !a.IO.Terminal || !display.IsText(a.IO.Output) {
+		a.Sessions.ReportOutages()
+		return a.IO.Print(changeStream(a, reports))
 	}
 
-	defer a.HoldNotices()()
+	defer a.Shell.HoldNotices()()
 	for r, err := range reports {
 		if err == nil {
 			err = redrawStatus(a, root, r)
@@ -66,7 +66,7 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 				pause = max(pause, pauseFactor*time.Since(began))
 			case errors.Is(err, ops.ErrNoNode): // servers delete the path of an idle lock
 				if first {
-					a.Notice(root + " does not exist; waiting for it")
+					a.IO.Notice(root + " does not exist; waiting for it")
 				}
 				report, err = &status.Report{Time: time.Now()}, nil
 			case !first:
@@ -124,7 +124,7 @@ func reportNewlyUnreadable(a *cli.App, unread ops.Failures, before map[string]bo
 	for _, e := range unread {
 		named[e.Path] = true
 		if !before[e.Path] {
-			a.ShowProblem(a.Explain(e))
+			a.Reporter.ShowProblem(a.Reporter.Explain(e))
 		}
 	}
 	return named
@@ -133,7 +133,7 @@ func reportNewlyUnreadable(a *cli.App, unread ops.Failures, before map[string]bo
 // redrawStatus clears the terminal and prints as much of the report as fits. Read errors are summarized in
 // the heading, so that they stay visible when the table is truncated.
 func redrawStatus(a *cli.App, root string, r *status.Report) error {
-	columns, rows := a.Window()
+	columns, rows := a.IO.Window()
 	var page strings.Builder
 	head := fmt.Sprintf("%s at %s: recipes %d, stuck or overdue %d", root, r.Time.Format(time.TimeOnly), len(r.Jobs), len(r.UnhealthyRecipes()))
 	if len(r.Unread) > 0 {
@@ -148,7 +148,7 @@ func redrawStatus(a *cli.App, root string, r *status.Report) error {
 	}
 	page.WriteString("\n")
 
-	printer := render.Printer{Out: &page, Format: a.Output, Terminal: true, Colour: palette.Enabled(a.Shell.Getenv), Width: columns}
+	printer := render.Printer{Out: &page, Format: a.IO.Output, Terminal: true, Colour: palette.Enabled(a.Shell.Getenv), Width: columns}
 	if err := printer.Print(statusView(a, root, r)); err != nil {
 		return err
 	}
@@ -159,6 +159,6 @@ func redrawStatus(a *cli.App, root string, r *status.Report) error {
 	}
 
 	const clearWindow = "\x1b[H\x1b[2J"
-	_, err := io.WriteString(a.Out, clearWindow+strings.Join(lines, "\n")+"\n")
+	_, err := io.WriteString(a.IO.Out, clearWindow+strings.Join(lines, "\n")+"\n")
 	return err
 }

@@ -146,7 +146,7 @@ func printNagiosStatus(a *cli.App, root string, r *status.Report) error {
 	if len(r.Jobs) <= maxNagiosRecipes {
 		perfData += performanceData(r)
 	}
-	return monitoring.WriteNagiosStatus(a.Out, nagiosCode(r), text, perfData)
+	return monitoring.WriteNagiosStatus(a.IO.Out, nagiosCode(r), text, perfData)
 }
 
 func stateVerb(s status.State) string {
@@ -158,12 +158,12 @@ func stateVerb(s status.State) string {
 
 // printNagiosFailure prints err as a Nagios UNKNOWN result.
 func printNagiosFailure(a *cli.App, err error) error {
-	problem := a.Explain(err)
+	problem := a.Reporter.Explain(err)
 	text := cli.Label("", problem.Path) + problem.Reason
 	if errors.Is(err, ops.ErrNoNode) {
 		text += "; " + problem.Hint
 	}
-	return monitoring.WriteNagiosStatus(a.Out, monitoring.CodeUnknown, text, "")
+	return monitoring.WriteNagiosStatus(a.IO.Out, monitoring.CodeUnknown, text, "")
 }
 
 func truncateProblems(lines []string) []string {

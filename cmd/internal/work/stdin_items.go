@@ -63,15 +63,15 @@ func (s *stdinFlags) newItemReader(r io.Reader) itemReader {
 // items. With --lines, it finally warns about empty lines and invalid UTF-8. If there are no items, f
 // gets one empty batch, so that it can create the queue or pool.
 func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
-	in := &stallReader{in: a.Input()}
+	in := &stallReader{in: a.IO.Input()}
 	from := s.newItemReader(in)
 	if lines, ok := from.(*lineReader); ok {
 		defer func() {
 			if lines.empty > 0 {
-				a.Notice(fmt.Sprintf("skipped empty lines: %d", lines.empty))
+				a.IO.Notice(fmt.Sprintf("skipped empty lines: %d", lines.empty))
 			}
 			if lines.nonUTF8 > 0 {
-				a.Notice(fmt.Sprintf("lines that are not UTF-8, taken byte for byte: %d", lines.nonUTF8))
+				a.IO.Notice(fmt.Sprintf("lines that are not UTF-8, taken byte for byte: %d", lines.nonUTF8))
 			}
 		}()
 	}

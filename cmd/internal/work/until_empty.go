@@ -35,6 +35,6 @@ func interruptedBatchResult(ctx context.Context, a *cli.App, sessions *target.Se
 	}
 
 	// The remaining items are not lost, and cron jobs limit their batches with a signal, so this is no warning.
-	a.Notice("a signal has stopped the worker, and work may remain; run the command again to finish it")
-	return cmp.Or(cli.Signals(a).Interruption(), context.Cause(ctx))
+	a.IO.Notice("a signal has stopped the worker, and work may remain; run the command again to finish it")
+	return cmp.Or(a.Shell.Signals().Interruption(), context.Cause(ctx))
 }

@@ -53,7 +53,7 @@ func commandErrorf(format string, args ...any) error {
 
 // run runs the program and returns its exit status, which is that of the last command.
 func run(ctx context.Context, a *cli.App, o options) int {
-	c := &client{app: a, opts: o, out: bufio.NewWriter(a.Out), printsEvents: true, watches: make(map[string][]watch)}
+	c := &client{app: a, opts: o, out: bufio.NewWriter(a.IO.Out), printsEvents: true, watches: make(map[string][]watch)}
 	defer c.close()
 
 	c.printf("Connecting to %s\n", target.RedactServers(o.server))
@@ -75,14 +75,14 @@ const maxLine = 64 << 20
 
 // runStdin runs the lines on stdin.
 func (c *client) runStdin(ctx context.Context) int {
-	limited := &io.LimitedReader{R: input.Reader(ctx, c.app.In)}
+	limited := &io.LimitedReader{R: input.Reader(ctx, c.app.IO.In)}
 	in := bufio.NewReader(limited)
 
 	// One read ends at LF, so it can return several lines that end in CR.
 	var unread string
 	var err error
 	for !c.exited {
-		if c.app.CanPrompt() {
+		if c.app.IO.CanPrompt {
 			c.printf("[zk: %s(%s) %d] ", target.RedactServers(c.opts.server), c.state(), len(c.history))
 			c.flush()
 		}
@@ -96,7 +96,7 @@ func (c *client) runStdin(ctx context.Context) int {
 			return c.lastStatus // the caller reports the cancellation
 		}
 		if err != nil && limited.N == 0 {
-			c.app.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
+			c.app.IO.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
 			return 1
 		}
 
@@ -198,8 +198,8 @@ func (c *client) connect(ctx context.Context, server string) (err error) {
 	c.disconnect()
 
 	c.opts.server = server
-	c.app.Line.Ensemble, c.app.Line.Target = cli.Ensemble{Servers: server}, nil
-	c.sessions = c.app.Keep(ctx, false)
+	c.app.Line.Ensemble, c.app.Sessions.Resolved = cli.Ensemble{Servers: server}, nil
+	c.sessions = c.app.Sessions.Keep(ctx, false)
 	c.sessions.Config = c.config
 	if c.conn, err = c.sessions.Open(ctx); err != nil {
 		return err
@@ -214,7 +214,7 @@ func (c *client) connect(ctx context.Context, server string) (err error) {
 // config returns zooctl's connection settings, overridden by the zkCli.sh options and the Java client
 // settings.
 func (c *client) config(ctx context.Context) (ops.Config, error) {
-	cfg, err := c.app.DialConfig(ctx, 0)
+	cfg, err := c.app.Sessions.DialConfig(ctx, 0)
 	if err != nil {
 		return cfg, err
 	}
@@ -222,7 +222,7 @@ func (c *client) config(ctx context.Context) (ops.Config, error) {
 	if c.opts.waitForConnection {
 		cfg.StartTimeout = c.opts.timeout
 	}
-	java := target.Credentials{Getenv: c.app.Shell.Getenv, Notice: c.app.Notice}
+	java := target.Credentials{Getenv: c.app.Shell.Getenv, Notice: c.app.IO.Notice}
 	err = java.ConfigureAsJava(&cfg, c.opts.propertiesFiles...)
 	return cfg, err
 }
@@ -301,7 +301,7 @@ func (c *client) flush() {
 
 // escapeForTerminal escapes text from the ensemble for a terminal.
 func (c *client) escapeForTerminal(text string) string {
-	if c.app.Terminal {
+	if c.app.IO.Terminal {
 		return render.Escape(text)
 	}
 	return text
@@ -309,9 +309,9 @@ func (c *client) escapeForTerminal(text string) string {
 
 // usage lists the commands.
 func (c *client) usage() {
-	fmt.Fprintln(c.app.Err, "zkCli.sh -server HOST:PORT -client-configuration FILE COMMAND ARG…")
+	fmt.Fprintln(c.app.IO.Err, "zkCli.sh -server HOST:PORT -client-configuration FILE COMMAND ARG…")
 	for _, name := range commandNames() {
-		fmt.Fprintln(c.app.Err, "\t"+strings.TrimSpace(name+" "+commands()[name].Usage))
+		fmt.Fprintln(c.app.IO.Err, "\t"+strings.TrimSpace(name+" "+commands()[name].Usage))
 	}
 }
 

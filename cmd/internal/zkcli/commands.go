@@ -38,7 +38,7 @@ func (cmd command) runWithSafeguards(ctx context.Context, c *client, line parsed
 	if !cmd.writes {
 		return cmd.run(ctx, c, line)
 	}
-	return c.app.WriteUnsaved(func() error { return cmd.run(ctx, c, line) })
+	return c.app.Mutations.WriteUnsaved(func() error { return cmd.run(ctx, c, line) })
 }
 
 // commands returns all commands by name. It is a function because a package variable would create an

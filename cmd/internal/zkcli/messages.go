@@ -58,5 +58,5 @@ func checkPath(path string) error {
 // printError flushes stdout and prints a line on stderr.
 func (c *client) printError(line string) {
 	c.flush()
-	fmt.Fprintln(c.app.Err, render.Escape(line))
+	fmt.Fprintln(c.app.IO.Err, render.Escape(line))
 }

@@ -50,7 +50,7 @@ func create(ctx context.Context, c *client, line parsedArgs) error {
 	}
 
 	// WriteUnsaved has already reported any error from LineGate.
-	if g, err := c.app.LineGate(); err == nil && o.ACL != nil {
+	if g, err := c.app.Mutations.LineGate(); err == nil && o.ACL != nil {
 		g.WarnOfNewACL(ctx, c.conn, path, o.ACL)
 	}
 
@@ -124,7 +124,7 @@ func setACL(ctx context.Context, c *client, line parsedArgs) error {
 	}
 
 	path, acl := line.args[0], c.parseACL(line.args[1])
-	g, err := c.app.LineGate()
+	g, err := c.app.Mutations.LineGate()
 	if err != nil {
 		return err
 	}

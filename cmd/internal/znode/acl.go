@@ -80,7 +80,7 @@ func (f *aclFlags) register(cmd *cobra.Command) {
 
 // changeACLs applies edit to the ACLs of the znodes that match paths.
 func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, aclOpts aclFlags, edit acl.Edit) error {
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, aclOpts aclFlags
 		all = append(all, toZnodeACL(c.List))
 	}
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
-		return cmp.Or(a.Print(render.Silent{Value: all}), readAndPrintStatsIfRequested(ctx, a, cmd, conn, matches), failures.OrNil())
+		return cmp.Or(a.IO.Print(render.Silent{Value: all}), readAndPrintStatsIfRequested(ctx, a, cmd, conn, matches), failures.OrNil())
 	})
 }
 
@@ -120,7 +120,7 @@ func printNewACLs(a *cli.App, changed []acl.Changed) error {
 		}
 	}
 
-	return a.Print(render.Table[znodeACL]{
+	return a.IO.Print(render.Table[znodeACL]{
 		Rows: render.Rows(all),
 		Columns: []render.Column[znodeACL]{
 			{Name: "path", Cell: func(c znodeACL) any { return render.Path(c.Path) }},

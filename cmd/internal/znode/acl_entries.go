@@ -14,7 +14,7 @@ import (
 
 // parseACL reads entries of an access control list, and hashes the passwords of digest identities.
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
-	entries, err := aclparse.ParseLists(lists, passwordReader(ctx, a), a.ErrorWarning)
+	entries, err := aclparse.ParseLists(lists, passwordReader(ctx, a), a.IO.ErrorWarning)
 	if err != nil {
 		return nil, aclParseFailure(cmd, "", err)
 	}
@@ -26,7 +26,7 @@ type passwordReadError struct{ error }
 
 func passwordReader(ctx context.Context, a *cli.App) aclparse.PasswordFunc {
 	return func(user, where string) (string, error) {
-		password, err := a.Password(ctx, user, where)
+		password, err := a.Sessions.Password(ctx, user, where)
 		if err != nil {
 			return "", passwordReadError{err}
 		}
@@ -74,7 +74,7 @@ func parseACLMap(a *cli.App, cmd *cobra.Command, maps []string) (func([]wire.ACL
 	}
 	var m aclparse.Map
 	for _, text := range maps {
-		if err := m.Add(text, passwordReader(cmd.Context(), a), a.Selectors(cmd)); err != nil {
+		if err := m.Add(text, passwordReader(cmd.Context(), a), a.IO.Selectors(cmd)); err != nil {
 			return nil, aclParseFailure(cmd, "--map-acl: ", err)
 		}
 	}

@@ -39,7 +39,7 @@ Servers hide password hashes from clients without the admin permission.`,
 					return cmp.Or(err, failures.OrNil())
 				}
 
-				return cmp.Or(a.Print(aclView(all, recursive || isList(a, args, paths))), readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
+				return cmp.Or(a.IO.Print(aclView(all, recursive || isList(a, args, paths))), readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
 	}

@@ -33,7 +33,7 @@ rejects an empty ACL.`,
 			if err != nil {
 				return err
 			}
-			return changeACLs(a, cmd, a.Paths(args[:1]), aclOpts, removeIdentitiesEdit(a.Selectors(cmd), ids))
+			return changeACLs(a, cmd, a.Shell.Paths(args[:1]), aclOpts, removeIdentitiesEdit(a.IO.Selectors(cmd), ids))
 		},
 	}
 

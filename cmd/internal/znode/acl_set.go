@@ -32,7 +32,7 @@ func setUpACLCommand(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.E
 		if err != nil {
 			return err
 		}
-		return changeACLs(a, cmd, a.Paths(args[:1]), aclOpts, edit(entries))
+		return changeACLs(a, cmd, a.Shell.Paths(args[:1]), aclOpts, edit(entries))
 	}
 	aclOpts.register(cmd)
 	return cmd

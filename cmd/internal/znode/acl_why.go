@@ -45,8 +45,8 @@ To read the two ACLs, the session needs the r or the a permission on the znode a
 				as = append(as, id.StoredForms()...)
 			}
 
-			path := a.Path(args[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			path := a.Shell.Path(args[0])
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if len(as) == 0 {
 					own, err := conn.WhoAmI(ctx)
 					if err != nil {
@@ -61,7 +61,7 @@ To read the two ACLs, the session needs the r or the a permission on the znode a
 				if err != nil {
 					return explainUnreadableACL(ctx, conn, path, err)
 				}
-				return cmp.Or(recordIdentityMatches(ctx, conn, a.Selectors(cmd), path, ids), a.Print(permissionsTable(all)))
+				return cmp.Or(recordIdentityMatches(ctx, conn, a.IO.Selectors(cmd), path, ids), a.IO.Print(permissionsTable(all)))
 			})
 		},
 	}

@@ -93,7 +93,7 @@ func (f *applyFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return f.runPlan(a, cmd)
 	}
 
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -105,12 +105,12 @@ func (f *applyFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if !hasResult(err) {
 		return err
 	}
-	return cmp.Or(err, a.Print(render.Text{Text: n.String(), Value: n}))
+	return cmp.Or(err, a.IO.Print(render.Text{Text: n.String(), Value: n}))
 }
 
 // apply makes the ensemble match the source. If confirmation is needed, it first shows the plan and prompts.
 func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (applyCounts, error) {
-	ask := a.CanPrompt() && !g.Confirmed
+	ask := a.IO.CanPrompt && !g.Confirmed
 	tree, closeTree, err := f.open(a, cmd)
 	if err != nil {
 		return applyCounts{}, err
@@ -125,8 +125,8 @@ func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 		}
 
 		// Show the plan on stderr, because stdout is for the result.
-		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true})
-		shown.Output = "text"
+		shown := a.Nested(cli.Streams{In: a.IO.In, Out: a.IO.Err, Err: a.IO.Err, Terminal: a.IO.Terminal, CanPrompt: true})
+		shown.IO.Output = "text"
 		plan, err = f.compareAndPrint(ctx, shown, g, conn, tree)
 		return err
 	})

@@ -37,7 +37,7 @@ func (f *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 		return env.OpenLocal(cmd.Context(), f.source.Path, f.opts.Path)
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 	if f.source.Disk != "" {
 		return location.RejectDiverged(f.source.Snapshot(ctx, env.File(""), backup.Ignore{}))

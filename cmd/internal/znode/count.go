@@ -62,9 +62,9 @@ that it can count the small subtrees together.`,
 				}
 
 				if !isList(a, args, paths) && len(all) == 1 {
-					return a.Print(render.Text{Text: strconv.Itoa(all[0].Znodes), Value: all[0]})
+					return a.IO.Print(render.Text{Text: strconv.Itoa(all[0].Znodes), Value: all[0]})
 				}
-				return cmp.Or(a.Print(render.Table[znodeCount]{
+				return cmp.Or(a.IO.Print(render.Table[znodeCount]{
 					Rows: rowsOrFailures(render.Rows(all), &failures),
 					Columns: []render.Column[znodeCount]{
 						{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},

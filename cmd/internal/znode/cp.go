@@ -100,7 +100,7 @@ func (f *cpFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	source, err := warnOfReplacedDirectory(a, from, to, f.opts.Overwrite)
@@ -128,5 +128,5 @@ func (f *cpFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	if to.IsLocal() && localfile.IsStdout(to.Path) {
 		return n.Flaw
 	}
-	return checkCounters(a, cmd, n.LostCounters, cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw))
+	return checkCounters(a, cmd, n.LostCounters, cmp.Or(a.IO.Print(render.Text{Text: n.String(), Value: n}), n.Flaw))
 }

@@ -78,7 +78,7 @@ func (c *createFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	if cmd.Flags().Changed("pid") {
 		return c.createInBackground(a, cmd, path, args[1:])
 	}
@@ -89,8 +89,8 @@ func (c *createFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 
 	// Ctrl-C does not reach a background job.
-	if a.CanPrompt() && input.CanReadTerminal() {
-		a.Notice(cli.Label("create", path) + "holding the ephemeral znode; press Ctrl-C to delete it and exit")
+	if a.IO.CanPrompt && input.CanReadTerminal() {
+		a.IO.Notice(cli.Label("create", path) + "holding the ephemeral znode; press Ctrl-C to delete it and exit")
 	}
 	return holdSession(cmd.Context(), a, path)
 }
@@ -108,7 +108,7 @@ func (c *createFlags) createInBackground(a *cli.App, cmd *cobra.Command, path st
 		}
 	}
 
-	return a.InBackground(cmd, c.ownerProcess, append([]string{"--", path}, valueArgs...), func(ctx context.Context, held func()) error {
+	return a.Processes.InBackground(cmd, c.ownerProcess, append([]string{"--", path}, valueArgs...), func(ctx context.Context, held func()) error {
 		path, err := c.create(a, cmd, path, valueArgs)
 		if err != nil {
 			return err
@@ -136,7 +136,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 	}
 
 	parent := ops.Parent(path)
-	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	err = a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		if err := c.checkACL(ctx, a, cmd, conn, path); err != nil {
 			return err
 		}
@@ -159,7 +159,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		if !given {
 			warnOfUnreadStdin(a, path)
 		}
-		return a.PrintPath(path)
+		return a.IO.PrintPath(path)
 	})
 	return path, err
 }
@@ -177,8 +177,8 @@ func missingParentError(err error, parent string) error {
 // path is empty. A pipe inherited from the calling shell causes no warning, because it may be feeding a
 // "while read" loop.
 func warnOfUnreadStdin(a *cli.App, path string) {
-	if a.InRedirected || (!a.Shell.InShell && input.IsUnreadFile(a.In)) {
-		a.Warn(cli.Label("create", path) + `stdin is ignored unless the value is "-", so the znode is empty; ` + a.Addressed(storeStdin.With(path)))
+	if a.IO.InRedirected || (!a.Shell.InShell && input.IsUnreadFile(a.IO.In)) {
+		a.IO.Warn(cli.Label("create", path) + `stdin is ignored unless the value is "-", so the znode is empty; ` + a.IO.Addressed(storeStdin.With(path)))
 	}
 }
 
@@ -194,7 +194,7 @@ func (c *createFlags) checkACL(ctx context.Context, a *cli.App, cmd *cobra.Comma
 		entries, _ = conn.DefaultACL(ctx, path) // Create will report an invalid path
 	}
 
-	g, err := a.Gate(cmd)
+	g, err := a.Mutations.Gate(cmd)
 	if err != nil {
 		return err
 	}
@@ -224,7 +224,7 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 
 // holdSession keeps the session, and thus its ephemeral znode, alive until ctx is done.
 func holdSession(ctx context.Context, a *cli.App, path string) error {
-	conn, err := a.Conn(ctx)
+	conn, err := a.Sessions.Conn(ctx)
 	if err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ func validateDecodeFlag(cmd *cobra.Command, encoding string) error {
 }
 
 // isRawOutput reports whether values are written as raw, unformatted bytes.
-func isRawOutput(a *cli.App) bool { return !a.Terminal && cmp.Or(a.Output, "text") == "text" }
+func isRawOutput(a *cli.App) bool { return !a.IO.Terminal && cmp.Or(a.IO.Output, "text") == "text" }
 
 // decompressor decompresses the values found by a tree walk. Uncompressed values pass through unchanged.
 type decompressor struct {

@@ -69,7 +69,7 @@ func (f *diffFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 
 	env := locationflags.Env(a, cmd)
@@ -83,7 +83,7 @@ func (f *diffFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	for i, s := range sides {
 		tree, closeTree, err := s.Open(ctx, sides[1-i])
 		if location.IsDiverged(err) {
-			a.Notice(err.Error())
+			a.IO.Notice(err.Error())
 			diverged = err
 		} else if err != nil {
 			return suggestLocalFile(err, args)
@@ -98,13 +98,13 @@ func (f *diffFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		trees[i] = tree
 	}
 
-	a.Selectors(cmd).CheckReach(trees[0].Root(), trees[1].Root())
-	a.Selectors(cmd).CheckReach(trees[1].Root(), trees[0].Root())
+	a.IO.Selectors(cmd).CheckReach(trees[0].Root(), trees[1].Root())
+	a.IO.Selectors(cmd).CheckReach(trees[1].Root(), trees[0].Root())
 
-	bar := a.Progress("compared", 0)
+	bar := a.IO.Progress("compared", 0)
 	defer bar.Stop()
 	found := false
-	err = a.Print(differencesView(func(yield func(difference, error) bool) {
+	err = a.IO.Print(differencesView(func(yield func(difference, error) bool) {
 		for d, err := range significantDifferences(ctx, a, trees, ignore, bar.Show) {
 			bar.Stop() // from here on the output shows the progress
 			found = found || err == nil

@@ -32,7 +32,7 @@ func differencesView(events func(func(difference, error) bool)) render.View {
 }
 
 // isTerminalText reports whether the output is text or a table on a terminal, where values are decoded.
-func isTerminalText(a *cli.App) bool { return a.Terminal && !display.IsStructured(a.Output) }
+func isTerminalText(a *cli.App) bool { return a.IO.Terminal && !display.IsStructured(a.IO.Output) }
 
 // readableDiff returns diff lines for display. On a terminal, it replaces the leading lines, which compare the stored
 // bytes, with a comparison of the decoded values. It keeps the lines about ACLs.
@@ -41,7 +41,7 @@ func readableDiff(a *cli.App, lines []string, before, after []byte) []string {
 		return lines
 	}
 
-	decoded := valuetext.Diff(before, after, a.Output == "wide")
+	decoded := valuetext.Diff(before, after, a.IO.Output == "wide")
 	if decoded == nil {
 		return lines
 	}
@@ -76,12 +76,12 @@ const ignoreHelp = "`WHAT`: ignore differences in acl (ACLs), newline (trailing 
 func parseIgnoreForCompare(a *cli.App, cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
 	g, err := parseIgnoreValues(cmd, values, fields)
 	for _, text := range g.Paths {
-		a.Selectors(cmd).AddSubtrees("--ignore", text, "no znode")
+		a.IO.Selectors(cmd).AddSubtrees("--ignore", text, "no znode")
 	}
 
 	for _, name := range g.fields {
 		field, parseErr := content.ParseField(name)
-		a.Selectors(cmd).AddInValues("--ignore "+name+" matches no field of a JSON value", func(data []byte) bool {
+		a.IO.Selectors(cmd).AddInValues("--ignore "+name+" matches no field of a JSON value", func(data []byte) bool {
 			_, err := content.Field(data, field)
 			return err == nil && parseErr == nil
 		})
@@ -125,7 +125,7 @@ func parseIgnoreForCopy(a *cli.App, cmd *cobra.Command, values []string) (backup
 	}
 	g, err := parseIgnoreValues(cmd, values, false)
 	for _, text := range g.Paths {
-		a.Selectors(cmd).AddSubtrees("--ignore", text, "no znode of the source")
+		a.IO.Selectors(cmd).AddSubtrees("--ignore", text, "no znode of the source")
 	}
 	return g.Ignore, err
 }

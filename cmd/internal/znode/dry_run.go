@@ -47,7 +47,7 @@ func printDryRun(ctx context.Context, a *cli.App, run func(report func(backup.St
 			yield(plannedStep{}, failed)
 		}
 	}
-	return a.Print(render.Stream[plannedStep]{
+	return a.IO.Print(render.Stream[plannedStep]{
 		Events: steps,
 		Columns: []render.Column[plannedStep]{
 			{Name: "action", Cell: func(s plannedStep) any { return s.Action }},

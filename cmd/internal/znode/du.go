@@ -90,7 +90,7 @@ func (f *duFlags) printBySubtree(ctx context.Context, a *cli.App, conn *ops.Conn
 	}
 
 	rows := rowsOrFailures(limitRows(f.limit, render.Rows(all)), &failures)
-	err = a.Print(render.Table[find.Usage]{
+	err = a.IO.Print(render.Table[find.Usage]{
 		Rows: rows,
 		Columns: []render.Column[find.Usage]{
 			{Name: "size", Cell: func(u find.Usage) any { return f.sizeCell(a, u.Size) }},
@@ -112,13 +112,13 @@ func (f *duFlags) printByPattern(ctx context.Context, a *cli.App, conn *ops.Conn
 	}
 
 	rows := rowsOrFailures(limitRows(f.limit, render.Rows(all)), &failures)
-	err = a.Print(patternsTable(rows, func(bytes int64) any { return f.sizeCell(a, bytes) }))
+	err = a.IO.Print(patternsTable(rows, func(bytes int64) any { return f.sizeCell(a, bytes) }))
 	return cmp.Or(err, failures.OrNil())
 }
 
 // sizeCell returns the table cell for a number of bytes.
 func (f *duFlags) sizeCell(a *cli.App, bytes int64) any {
-	if f.withUnits && !a.Terminal {
+	if f.withUnits && !a.IO.Terminal {
 		return render.Size(bytes).Text(true)
 	}
 	return render.Size(bytes)

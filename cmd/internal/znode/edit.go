@@ -60,7 +60,7 @@ one of these reasons, zooctl saves it in a file and prints the file name.`,
 
 // runEdit copies a znode's value to a temporary file, and has the user edit it there.
 func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	var data []byte
 	var stat ops.Stat
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
@@ -103,7 +103,7 @@ func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
 	if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || (readErr == nil && bytes.Equal(now, d.text)) {
 		return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there are no edits to preserve
 	}
-	a.Notice("edit " + path + ": the edit did not complete; your text is in " + file)
+	a.IO.Notice("edit " + path + ": the edit did not complete; your text is in " + file)
 	return err
 }
 
@@ -184,11 +184,11 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 
 		data := d.toZnodeData(text)
 		if bytes.Equal(data, d.toZnodeData(d.text)) {
-			a.Notice("edit " + path + ": nothing was changed")
+			a.IO.Notice("edit " + path + ": nothing was changed")
 			return nil
 		}
 
-		if d.isJSON && !json.Valid(data) && !a.Yes {
+		if d.isJSON && !json.Valid(data) && !a.Settings.Yes {
 			editAgain, err := confirmInvalidJSON(cmd.Context(), a, path, string(text))
 			if err != nil {
 				return err
@@ -202,24 +202,24 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 		if err != nil {
 			return err
 		}
-		return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
+		return a.IO.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 	}
 }
 
 // runEditor has the user edit file, and returns its new content.
 func runEditor(a *cli.App, cmd *cobra.Command, path, file string) ([]byte, error) {
-	t, err := a.Target(cmd.Context())
+	t, err := a.Sessions.Target(cmd.Context())
 	if err != nil {
 		return nil, err
 	}
 
-	run := a.ChildCommand(t, editorCommand(cmp.Or(a.Shell.Getenv("VISUAL"), a.Shell.Getenv("EDITOR")), file))
-	code, err := cli.RunStep(cmd.Context(), a, run)
+	run := a.Processes.ChildCommand(t, editorCommand(cmp.Or(a.Shell.Getenv("VISUAL"), a.Shell.Getenv("EDITOR")), file))
+	code, err := a.Processes.RunStep(cmd.Context(), run)
 	if err != nil {
 		return nil, err
 	}
 	if code != 0 {
-		a.Notice(fmt.Sprintf("edit %s: the editor exited with code %d; the znode is unchanged", path, code))
+		a.IO.Notice(fmt.Sprintf("edit %s: the editor exited with code %d; the znode is unchanged", path, code))
 		return nil, cli.Exit(code)
 	}
 
@@ -235,16 +235,16 @@ func runEditor(a *cli.App, cmd *cobra.Command, path, file string) ([]byte, error
 func confirmInvalidJSON(ctx context.Context, a *cli.App, path, text string) (editAgain bool, err error) {
 	offset, reason := errtext.JSON(text)
 	reason = errtext.Position(text, offset) + ": " + reason
-	if !a.CanPrompt() {
+	if !a.IO.CanPrompt {
 		invalid := errtext.New(content.ErrNotJSON, "the text is no longer valid JSON: %s", reason)
 		return false, &cli.Failure{Op: "edit", Path: path, Err: invalid, Hint: "use --yes to write it anyway"}
 	}
 
-	err = a.Confirm(ctx, "The text is no longer valid JSON: "+reason+".")
+	err = a.IO.Confirm(ctx, "The text is no longer valid JSON: "+reason+".")
 	if !errors.Is(err, failure.ErrNotConfirmed) {
 		return false, err
 	}
 
-	err = a.Ask(ctx, "The znode is unchanged.", "Reopen the editor?")
+	err = a.IO.Ask(ctx, "The znode is unchanged.", "Reopen the editor?")
 	return err == nil, err
 }

@@ -46,7 +46,7 @@ Exit codes:
 					missing = missing || err != nil
 				}
 
-				if err := a.Print(existsView(a, all)); err != nil {
+				if err := a.IO.Print(existsView(a, all)); err != nil {
 					return err
 				}
 				if missing {
@@ -63,7 +63,7 @@ Exit codes:
 }
 
 func existsView(a *cli.App, all []existsResult) render.View {
-	if !a.Terminal && display.IsText(a.Output) {
+	if !a.IO.Terminal && display.IsText(a.IO.Output) {
 		return render.Silent{}
 	}
 	return render.Table[existsResult]{

@@ -64,20 +64,20 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.ExitCodes(exit.No, exit.BadData, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			opts.Format.YAML = a.Output != "json"
+			path := a.Shell.Path(args[0])
+			opts.Format.YAML = a.IO.Output != "json"
 
 			ignore, err := parseIgnoreForCopy(a, cmd, ignore)
 			if err != nil {
 				return err
 			}
-			a.Selectors(cmd).CheckReach(path)
+			a.IO.Selectors(cmd).CheckReach(path)
 
 			opts.SinglePass = !stable
 			opts.Omit = ignore.Paths
 			opts.NoACL = opts.NoACL || ignore.ACL
 
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				env := locationflags.Env(a, cmd)
 				env.WarnOfQuotas(ctx, conn, path)
 				if len(args) == 1 || localfile.IsStdout(args[1]) {
@@ -100,7 +100,7 @@ Exit codes:
 
 // exportFile exports the subtree at path to the named file and prints the result.
 func exportFile(ctx context.Context, a *cli.App, env *location.Env, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
-	bar := a.Progress("exported", 0)
+	bar := a.IO.Progress("exported", 0)
 	opts.Progress = bar.Show
 	e, err := transfer.ExportFile(ctx, conn, path, name, opts)
 	bar.Stop()
@@ -110,21 +110,21 @@ func exportFile(ctx context.Context, a *cli.App, env *location.Env, conn *ops.Co
 
 	switch unread := mutation.FormatZnodeCount(e.Denied); {
 	case e.Kept && e.Mixed:
-		a.ErrorWarning(transfer.DescribeKept(name))
+		a.IO.ErrorWarning(transfer.DescribeKept(name))
 	case e.Kept:
-		a.ErrorWarning(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
+		a.IO.ErrorWarning(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
 	case e.Mixed:
-		a.ErrorWarning(name + " is written, but may mix several states")
+		a.IO.ErrorWarning(name + " is written, but may mix several states")
 	case e.Denied > 0:
-		a.ErrorNotice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
+		a.IO.ErrorNotice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
 	}
 
 	if !e.Kept {
 		// The file is still a valid backup, so a cron job must not send email about its name.
-		if a.Terminal && slices.Contains([]string{".xz", ".bz2", ".lz4", ".zip"}, filepath.Ext(name)) {
-			a.Notice(name + " is not compressed; to compress an export, end its name with .zst or .gz")
+		if a.IO.Terminal && slices.Contains([]string{".xz", ".bz2", ".lz4", ".zip"}, filepath.Ext(name)) {
+			a.IO.Notice(name + " is not compressed; to compress an export, end its name with .zst or .gz")
 		}
-		if err := a.Print(render.Silent{Value: exportResult{path, name, e.Summary}}); err != nil {
+		if err := a.IO.Print(render.Silent{Value: exportResult{path, name, e.Summary}}); err != nil {
 			return err
 		}
 	}
@@ -133,14 +133,14 @@ func exportFile(ctx context.Context, a *cli.App, env *location.Env, conn *ops.Co
 }
 
 func exportToStdout(ctx context.Context, a *cli.App, env *location.Env, conn *ops.Conn, path string, opts backup.ExportOptions) error {
-	bar := a.Progress("exported", 0)
-	if localfile.IsRegular(a.Out) { // no progress bar for a pipe, whose reader may also write to the terminal
+	bar := a.IO.Progress("exported", 0)
+	if localfile.IsRegular(a.IO.Out) { // no progress bar for a pipe, whose reader may also write to the terminal
 		opts.Progress = bar.Show
 	}
 
-	out := bufio.NewWriterSize(a.Out, 64<<10)
+	out := bufio.NewWriterSize(a.IO.Out, 64<<10)
 	var w io.Writer = out
-	if a.Terminal && !opts.Format.YAML {
+	if a.IO.Terminal && !opts.Format.YAML {
 		w = render.JSONWriter(out)
 	}
 
@@ -155,7 +155,7 @@ func exportToStdout(ctx context.Context, a *cli.App, env *location.Env, conn *op
 
 // reportExportProblems warns of hidden password hashes, and returns the error to report for an export.
 func reportExportProblems(a *cli.App, env *location.Env, s backup.Summary, err error) error {
-	transfer.WarnOfHiddenHashes(a.ErrorWarning, s)
+	transfer.WarnOfHiddenHashes(a.IO.ErrorWarning, s)
 	mixed, rest := env.SplitUnstable(err)
-	return transfer.WorstFlaw(a.ErrorWarning, mixed, rest)
+	return transfer.WorstFlaw(a.IO.ErrorWarning, mixed, rest)
 }

@@ -112,9 +112,9 @@ func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 		_, typed := errors.AsType[*aclparse.PasswordError](err)
 		_, unread := errors.AsType[passwordReadError](err)
 		if unread || errors.Is(err, aclparse.ErrInvalidEntry) || (typed && secret != "x" && !aclparse.MayBeHash(secret)) {
-			a.Notice("--acl matches nothing: " + err.Error())
+			a.IO.Notice("--acl matches nothing: " + err.Error())
 		} else if e.Scheme == "auth" {
-			a.Notice("--acl matches nothing: servers normally store the user's identities in place of auth; specify an identity, as in digest:USER:cdrwa")
+			a.IO.Notice("--acl matches nothing: servers normally store the user's identities in place of auth; specify an identity, as in digest:USER:cdrwa")
 		}
 		return text
 	}

@@ -106,12 +106,12 @@ func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "--limit must not be negative")
 	case f.limit > 0 && f.delete:
 		return cli.UsageErrorf(cmd, "--limit cannot be used with --delete")
-	case f.print0 && (f.delete || f.long || argv != nil || display.IsStructured(a.Output)):
+	case f.print0 && (f.delete || f.long || argv != nil || display.IsStructured(a.IO.Output)):
 		return cli.UsageErrorf(cmd, "--print0 prints only paths and cannot be used with -l, -o, --delete or a command")
 	case f.delete:
 		return f.deleteFound(a, cmd, roots, filter)
 	case argv != nil:
-		err = validateFindCommand(cmd, runner.Command{Argv: argv, OnWarning: a.Warn})
+		err = validateFindCommand(cmd, runner.Command{Argv: argv, OnWarning: a.IO.Warn})
 	}
 	if err != nil {
 		return err
@@ -124,9 +124,9 @@ func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		case argv != nil:
 			err = runForEach(a, cmd, conn, argv, found, &failures)
 		case f.print0:
-			err = printWithNULs(a.Out, found)
+			err = printWithNULs(a.IO.Out, found)
 		default:
-			err = a.Print(listingTable(rowsOrFailures(visitsToEntries(found), &failures), listStyle{fullPaths: true, long: f.long}))
+			err = a.IO.Print(listingTable(rowsOrFailures(visitsToEntries(found), &failures), listStyle{fullPaths: true, long: f.long}))
 		}
 
 		if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
@@ -154,7 +154,7 @@ func (f *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 		return cli.UsageErrorf(cmd, "--delete needs a PATH or a condition")
 	}
 
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -172,7 +172,7 @@ func (f *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 	if !hasResult(err) {
 		return err
 	}
-	return cmp.Or(a.Print(render.Silent{Value: map[string]int{"removed": n}}), err)
+	return cmp.Or(a.IO.Print(render.Silent{Value: map[string]int{"removed": n}}), err)
 }
 
 // pathPlaceholder is replaced with the znode's path in the arguments of "find -- CMD".
@@ -211,14 +211,14 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 			continue
 		}
 
-		run, err := a.ChildCommand(a.Line.Target, argv).WithItem(runner.Item{Data: []byte(v.Path)}, pathPlaceholder)
+		run, err := a.Processes.ChildCommand(a.Sessions.Resolved, argv).WithItem(runner.Item{Data: []byte(v.Path)}, pathPlaceholder)
 		if err != nil {
 			return err
 		}
 		run.Env = append(run.Env, "ZOOCTL_PATH="+v.Path)
 		run.Stdin = bytes.NewReader(values[0].Data)
 
-		code, err := cli.RunStep(ctx, a, run)
+		code, err := a.Processes.RunStep(ctx, run)
 		if err != nil {
 			return err
 		}

@@ -65,8 +65,8 @@ base64-encoded in "data_b64".`,
 
 	cmd.Flags().StringVar(&f.field, "field", "", "`NAME`: print one field of each JSON value, such as .a.b, .servers[0] or .\"a b\"")
 	addDecodeFlag(cmd, &f.compression, "decompress the value first")
-	cli.ZkCliFlag(a, cmd, &f.textEncoding.base64, "base64", "b")
-	cli.ZkCliFlag(a, cmd, &f.textEncoding.hex, "hex", "x")
+	a.Shell.ZkCliFlag(cmd, &f.textEncoding.base64, "base64", "b")
+	a.Shell.ZkCliFlag(cmd, &f.textEncoding.hex, "hex", "x")
 	addWatchFlag(a, cmd, dataWatchKeys)
 	addStatFlag(cmd)
 	addSyncFlag(cmd)
@@ -100,12 +100,12 @@ func (f *getFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		}
 
 		lines := v.field != "" || f.textEncoding != (textEncodingFlags{}) || cmd.Flags().Changed("watch")
-		if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
+		if err := a.IO.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
 			return err
 		}
 
 		if v.rawOutput && !lines && values.missingSeparator.Missing() {
-			a.Notice("get: the values were printed without a separator; " + a.Addressed(separateValues.With(args)))
+			a.IO.Notice("get: the values were printed without a separator; " + a.IO.Addressed(separateValues.With(args)))
 		}
 		return cmp.Or(printStatsIfRequested(a, cmd, values.stats), values.failures.OrNil())
 	})

@@ -50,7 +50,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("grep"), spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty("no match")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g.Readable, g.Whole = isTerminalText(a) && !g.pathsOnly && !g.silent, a.Output == "wide"
+			g.Readable, g.Whole = isTerminalText(a) && !g.pathsOnly && !g.silent, a.IO.Output == "wide"
 			m, err := g.compile(cmd, args[0])
 			if err := cmp.Or(err, validateDecodeFlag(cmd, g.encoding)); err != nil {
 				return err
@@ -64,10 +64,10 @@ Exit codes:
 				err := g.print(a, &s, values.decompressAll(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HideKeepers: true}, &failures)), &failures)
 
 				if warning := values.warning(); warning != "" && !(s.Selected && g.silent) {
-					a.Notice("grep: " + warning)
+					a.IO.Notice("grep: " + warning)
 				}
 				if hint := m.SyntaxHint(); hint != "" && err == nil {
-					a.Notice("grep: " + hint)
+					a.IO.Notice("grep: " + hint)
 				}
 
 				switch {
@@ -143,11 +143,11 @@ func (g *grepFlags) print(a *cli.App, s *grep.Search, visits iter.Seq2[ops.Visit
 		}
 		return nil
 	case g.withoutMatch:
-		return a.Print(g.countTable(rowsOrFailures(s.WithoutMatch(visits), failures)))
+		return a.IO.Print(g.countTable(rowsOrFailures(s.WithoutMatch(visits), failures)))
 	case g.count && !g.pathsOnly:
-		return a.Print(g.countTable(rowsOrFailures(s.Counts(visits), failures)))
+		return a.IO.Print(g.countTable(rowsOrFailures(s.Counts(visits), failures)))
 	}
-	return a.Print(g.matchView(s.Matcher, rowsOrFailures(s.Lines(visits), failures), a.Terminal))
+	return a.IO.Print(g.matchView(s.Matcher, rowsOrFailures(s.Lines(visits), failures), a.IO.Terminal))
 }
 
 func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View {

@@ -86,7 +86,7 @@ func (f *importFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 	if len(args) == 2 {
-		f.opts.Path = a.Path(args[1])
+		f.opts.Path = a.Shell.Path(args[1])
 	}
 
 	for _, what := range f.ignore {
@@ -96,7 +96,7 @@ func (f *importFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		f.opts.Ignore.ACL = true
 	}
 
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup
 		return tree, closeTree, err
 	}
 
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()
 	return location.RejectDiverged(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 }
@@ -176,7 +176,7 @@ func runImport(a *cli.App, cmd *cobra.Command, plan *mutation.Plan) error {
 	}
 	n := plan.Counts()
 	result := importResult{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish], n[backup.Unread], n[backup.Ephemeral], n[backup.Denied]}
-	printed := a.Print(render.Text{
+	printed := a.IO.Print(render.Text{
 		Text:  fmt.Sprintf("created %d, changed %d, unchanged %d", result.Created, result.Changed, result.Unchanged),
 		Value: result,
 	})

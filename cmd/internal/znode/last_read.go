@@ -13,5 +13,5 @@ func lastReadContext(ctx context.Context, a *cli.App, paths []string) context.Co
 	if len(paths) != 1 {
 		return ctx
 	}
-	return session.CloseAfterRead(cli.Disposable(ctx, a))
+	return session.CloseAfterRead(a.Sessions.Disposable(ctx))
 }

@@ -23,7 +23,7 @@ func checkCounters(a *cli.App, cmd *cobra.Command, lost mutation.LostCounters, e
 		err = &cli.Failure{Op: cmd.Name(), Err: skipped, Hint: hint}
 		lost.Skipped = nil
 	}
-	warnOfCounters(a, func(line string) { a.ErrorWarning(a.Addressed(line)) }, cmd, lost)
+	warnOfCounters(a, func(line string) { a.IO.ErrorWarning(a.IO.Addressed(line)) }, cmd, lost)
 	return err
 }
 
@@ -43,8 +43,8 @@ func finishCountersHint(a *cli.App, cmd *cobra.Command, steps int64) string {
 	if isPipe(cmd.Flags().Arg(0)) || cmd.Flags().Changed("map-acl") {
 		return fmt.Sprintf("the znodes are written; before clients use them, repeat the command with --max-advance %d to restore all counters", steps)
 	}
-	own := slices.DeleteFunc(slices.Clone(a.ParsedLine().Tokens), func(t token.Token) bool {
-		// Drop the global flags except --yes, because App.Addressed adds those that matter.
+	own := slices.DeleteFunc(slices.Clone(a.Line.Parsed().Tokens), func(t token.Token) bool {
+		// Drop the global flags except --yes, because IO.Addressed adds those that matter.
 		global := t.Kind == token.Flag && cmd.InheritedFlags().Lookup(t.Declared.Name) != nil
 		return (global && !t.Is("yes")) || t.Is("max-advance") || t.Is("watch")
 	})

@@ -127,11 +127,11 @@ func (f *lsFlags) list(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	var failures ops.Failures
 	found := rowsOrFailures(f.rows(ctx, a, conn, paths, &failures), &failures)
 
-	if hasStatFlag(cmd) && display.IsStructured(a.Output) {
+	if hasStatFlag(cmd) && display.IsStructured(a.IO.Output) {
 		return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
 	}
 
-	err := a.Print(f.view(ctx, a, conn, found))
+	err := a.IO.Print(f.view(ctx, a, conn, found))
 	return cmp.Or(err, readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
 }
 
@@ -207,7 +207,7 @@ func printWithStats(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.
 	if err != nil {
 		return err
 	}
-	return a.Print(render.Silent{Value: map[string]any{"children": children, "stats": stats}})
+	return a.IO.Print(render.Silent{Value: map[string]any{"children": children, "stats": stats}})
 }
 
 // sortOrders maps each --sort key to its comparison function. A nil function keeps the scan order.

@@ -18,7 +18,7 @@ const maxDecoratedEntries = 5000
 
 // isHumanOutput reports whether the output is default text on a terminal. It is false for -o wide, which
 // shows names exactly as stored.
-func isHumanOutput(a *cli.App) bool { return a.Terminal && a.Output == "text" }
+func isHumanOutput(a *cli.App) bool { return a.IO.Terminal && a.IO.Output == "text" }
 
 // namesView lays names out in columns, with the indicator "/" after a parent and "*" after an ephemeral
 // znode.
@@ -48,7 +48,7 @@ func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 func withIndicators(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return transformAll(found, func(all []ops.Entry) error {
 		if len(all) > maxDecoratedEntries {
-			a.Notice("the list is too long to show the / and * indicators; -l shows children and owners")
+			a.IO.Notice("the list is too long to show the / and * indicators; -l shows children and owners")
 			return nil
 		}
 		return addStats(ctx, conn, all)

@@ -96,7 +96,7 @@ Exit codes:
 				m.once = true
 			}
 
-			m.watchOpts.Paths = []string{a.Path(args[0])}
+			m.watchOpts.Paths = []string{a.Shell.Path(args[0])}
 			m.watchOpts.Recursive = true
 			m.watchOpts.Values = true
 			m.watchOpts.HideKeepers = true
@@ -143,14 +143,14 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	m.mirrorOpts.Report = func(p mirror.Problem) {
 		switch {
 		case errors.Is(p.Err, mirror.ErrExtra):
-			a.Notice(filepath.Join(m.dir, p.File) + " is kept: " + p.Err.Error())
+			a.IO.Notice(filepath.Join(m.dir, p.File) + " is kept: " + p.Err.Error())
 		case m.dryRun && errors.Is(p.Err, ops.ErrNoAuth): // printDryRun reports unreadable znodes itself
 		case m.dryRun:
-			a.Notice(p.Znode + " is not copied: " + p.Err.Error())
+			a.IO.Notice(p.Znode + " is not copied: " + p.Err.Error())
 		case m.once:
 			failures = append(failures, &ops.Error{Op: "mirror", Path: p.Znode, Err: p.Err})
 		default:
-			a.Warn(p.Znode + " is not copied: " + p.Err.Error())
+			a.IO.Warn(p.Znode + " is not copied: " + p.Err.Error())
 		}
 	}
 
@@ -167,7 +167,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 
 	mayBeWrongSource := !exists && !hadSource && !m.allowMissing
 	if mayBeWrongSource && copied.HasRemoved() {
-		a.Warn(top + " is missing in " + m.mirrorOpts.Source + ", so its files are removed from " + m.dir + ", which does not say where they came from: check the servers and the chroot")
+		a.IO.Warn(top + " is missing in " + m.mirrorOpts.Source + ", so its files are removed from " + m.dir + ", which does not say where they came from: check the servers and the chroot")
 	}
 
 	if m.once {
@@ -191,11 +191,11 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return nil
 	}
 
-	t, err := a.Target(ctx)
+	t, err := a.Sessions.Target(ctx)
 	if err != nil {
 		return err
 	}
-	m.onChange.OnMessage, m.onChange.OnWarning = a.Notice, a.Warn
+	m.onChange.OnMessage, m.onChange.OnWarning = a.IO.Notice, a.IO.Warn
 	m.onChange.Command = commandForEvents(a, t, m.argv, false)
 
 	if !exists && copied.HasRemoved() {
@@ -223,8 +223,8 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 // servers or another chroot, a wrong command line is more likely than a deletion. A long-running mirror then
 // keeps its files and waits for the znode.
 func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Watcher, err error) {
-	m.watchOpts.OnMessage = a.Notice
-	dial := a.Keep(ctx, !m.once).OpenForWatch
+	m.watchOpts.OnMessage = a.IO.Notice
+	dial := a.Sessions.Keep(ctx, !m.once).OpenForWatch
 	top := m.watchOpts.Paths[0]
 	if m.mirrorOpts.Source, err = sourceConnString(ctx, a); err != nil {
 		return nil, err
@@ -245,7 +245,7 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 			return w, err
 		}
 
-		a.Warn(top + " is missing there, so " + m.dir + " keeps its files until the znode exists; --allow-missing removes them")
+		a.IO.Warn(top + " is missing there, so " + m.dir + " keeps its files until the znode exists; --allow-missing removes them")
 		sdnotify.Ready("waiting for " + top)
 		for err == nil && isMissing() {
 			_, err = w.Next(ctx)
@@ -265,7 +265,7 @@ func (m *mirrorFlags) newGuard(a *cli.App, otherSource bool) mirror.Guard {
 		guard.OnWait = func() {
 			if time.Since(warnedAt) > time.Minute { // the guard waits again after each reconnect
 				warnedAt = time.Now()
-				a.Warn("the servers have lost the subtree " + guard.Top + ", so " + m.dir + " keeps its files until the znode exists and is not empty; --allow-missing removes them")
+				a.IO.Warn("the servers have lost the subtree " + guard.Top + ", so " + m.dir + " keeps its files until the znode exists and is not empty; --allow-missing removes them")
 			}
 			sdnotify.Ready("mirroring " + guard.Top) // the kept files are usable
 		}
@@ -280,7 +280,7 @@ func (m *mirrorFlags) printDryRun(a *cli.App, cmd *cobra.Command, w *watch.Watch
 		return m.wrapWriteError(cmd, err)
 	}
 
-	err = a.Print(render.Table[mirror.Change]{
+	err = a.IO.Print(render.Table[mirror.Change]{
 		Rows: render.Rows(changes),
 		Columns: []render.Column[mirror.Change]{
 			{Name: "action", Cell: func(c mirror.Change) any { return c.Action }},

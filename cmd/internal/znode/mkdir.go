@@ -26,8 +26,8 @@ Every znode can have both a value and children. To create a znode with a value, 
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.ExitCodes(exit.CannotCreate), spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				for _, path := range a.Paths(args) {
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				for _, path := range a.Shell.Paths(args) {
 					_, err := conn.Create(ctx, path, nil, opts)
 					if errors.Is(err, ops.ErrNoNode) {
 						return missingParentError(err, ops.Parent(path))

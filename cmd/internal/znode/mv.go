@@ -48,7 +48,7 @@ Exit codes:
 
 			env := locationflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
-			ctx, cancel := a.WithTimeout(cmd.Context())
+			ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 			defer cancel()
 
 			if opts.DryRun {
@@ -64,7 +64,7 @@ Exit codes:
 				return err
 			}
 
-			return a.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})
+			return a.IO.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})
 		},
 	}
 

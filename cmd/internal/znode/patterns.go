@@ -5,15 +5,15 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
-// patternsOf applies [cli.App.Pattern] to each argument. If args is empty, it returns the current znode. For the
+// patternsOf applies [cli.ShellState.Pattern] to each argument. If args is empty, it returns the current znode. For the
 // commands of zkCli.sh, each pattern matches only its own text.
 func patternsOf(a *cli.App, args []string) []string {
-	patterns := a.Paths(args)
+	patterns := a.Shell.Paths(args)
 	for i, path := range patterns {
-		if a.ParsedLine().LiteralPaths {
+		if a.Line.Parsed().LiteralPaths {
 			patterns[i] = pattern.Anchor(path, path)
 		} else {
-			patterns[i] = a.Pattern(path)
+			patterns[i] = a.Shell.Pattern(path)
 		}
 	}
 	return patterns

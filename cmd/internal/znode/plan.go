@@ -67,7 +67,7 @@ func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 		return err
 	}
 	if len(args) == 2 {
-		f.opts.Path = a.Path(args[1])
+		f.opts.Path = a.Shell.Path(args[1])
 	}
 
 	ignore, err := parseIgnoreForCompare(a, cmd, f.ignore, false)
@@ -121,7 +121,7 @@ func (f *applyFlags) explainMissingValue(err error) error {
 
 // compareAndPrint compares the tree with the ensemble, and prints what would change.
 func (f *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutation.Gate, conn *ops.Conn, tree backup.Tree) (plan *mutation.Plan, err error) {
-	printed := a.Print(differencesView(func(yield func(difference, error) bool) {
+	printed := a.IO.Print(differencesView(func(yield func(difference, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		more := true
@@ -148,7 +148,7 @@ func (f *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutatio
 func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 	f.source.SinglePass = true // a plan writes nothing, and its exit code 1 must mean only that there are changes
 	cmd.SetContext(dryrun.With(cmd.Context(), &dryrun.Log{}))
-	g, err := a.Gate(cmd)
+	g, err := a.Mutations.Gate(cmd)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 	}
 
 	if plan.Advances() > 0 {
-		a.Notice(fmt.Sprintf("apply would advance the counters of %d znodes", plan.Advances()))
+		a.IO.Notice(fmt.Sprintf("apply would advance the counters of %d znodes", plan.Advances()))
 	}
 	if differs {
 		return cli.Exit(exit.No)

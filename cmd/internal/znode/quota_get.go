@@ -27,12 +27,12 @@ Exit codes:
   zooctl quota get -o json`,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.ExitCodes(exit.No), spec.IfEmpty("no quota")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfRequested(ctx, cmd, conn); err != nil {
 					return err
 				}
 
-				path := a.Paths(args)[0]
+				path := a.Shell.Paths(args)[0]
 				if _, err := conn.Stat(ctx, path); err != nil {
 					return err
 				}
@@ -41,7 +41,7 @@ Exit codes:
 					return err
 				}
 
-				if err := a.Print(quotaTable(all)); err != nil || len(all) > 0 {
+				if err := a.IO.Print(quotaTable(all)); err != nil || len(all) > 0 {
 					return err
 				}
 				return cli.Reported(exit.No)

@@ -23,8 +23,8 @@ The znodes in the subtree are not deleted.`,
   zooctl quota rm --hard-bytes /app`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			path := a.Shell.Path(args[0])
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if !slices.ContainsFunc(quotaLimits, func(l quotaLimit) bool { return cmd.Flags().Changed(l.name) }) {
 					return conn.RemoveQuota(ctx, path)
 				}

@@ -77,9 +77,9 @@ func (f *quotaSetFlags) run(a *cli.App, cmd *cobra.Command, args []string) error
 		return cli.UsageErrorf(cmd, "a limit is missing: expected --znodes, --hard-znodes, --bytes or --hard-bytes")
 	}
 
-	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		q := ops.Quota{SoftZnodes: -1, HardZnodes: -1, SoftBytes: -1, HardBytes: -1}
-		path := a.Path(args[0])
+		path := a.Shell.Path(args[0])
 		old, err := conn.Quotas(ctx, path)
 		if err != nil {
 			return err
@@ -98,6 +98,6 @@ func (f *quotaSetFlags) run(a *cli.App, cmd *cobra.Command, args []string) error
 		if err := conn.SetQuota(ctx, q); err != nil {
 			return err
 		}
-		return a.Print(render.Silent{Value: q})
+		return a.IO.Print(render.Silent{Value: q})
 	})
 }

@@ -35,11 +35,11 @@ func syncIfRequested(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) er
 // withExpandedPaths expands the globs in args and calls f with the resulting paths on the command's session.
 // Per-znode failures from the expansion and from f are reported together.
 func withExpandedPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, conn *ops.Conn, paths []string) error) error {
-	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+	return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		if err := syncIfRequested(ctx, cmd, conn); err != nil {
 			return err
 		}
-		if a.Terminal && display.IsText(a.Output) && spec.OnlyReads(cmd) {
+		if a.IO.Terminal && display.IsText(a.IO.Output) && spec.OnlyReads(cmd) {
 			ctx = zpath.WithOrder(ctx, children.Compare)
 		}
 
@@ -51,7 +51,7 @@ func withExpandedPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx
 		err = f(ctx, conn, paths)
 		if partial, ok := errors.AsType[ops.Failures](err); ok || err == nil {
 			for _, f := range partial {
-				if !isDeletedMatch(a.Paths(args), f.Path, f) { // ignore a glob match that has since been deleted
+				if !isDeletedMatch(a.Shell.Paths(args), f.Path, f) { // ignore a glob match that has since been deleted
 					failures = append(failures, f)
 				}
 			}
@@ -87,7 +87,9 @@ func sortPaths(paths []string, order func(x, y string) int) {
 }
 
 // hasPattern reports whether any of args was expanded as a glob. paths is the result of the expansion.
-func hasPattern(a *cli.App, args, paths []string) bool { return !slices.Equal(a.Paths(args), paths) }
+func hasPattern(a *cli.App, args, paths []string) bool {
+	return !slices.Equal(a.Shell.Paths(args), paths)
+}
 
 // isList reports whether the output should be a list. That is the case for several paths, and for a glob even
 // if it has only one match.
@@ -143,7 +145,7 @@ func childrenWithLeafNotice(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter
 			}
 		}
 		if leaf != "" {
-			a.Notice("ls: matches without children, such as " + leaf + ", are left out; -d lists the matches themselves")
+			a.IO.Notice("ls: matches without children, such as " + leaf + ", are left out; -d lists the matches themselves")
 		}
 	}
 }

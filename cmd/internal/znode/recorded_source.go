@@ -17,7 +17,7 @@ import (
 
 // sourceConnString returns the command's connection string in the form recorded in mirrors and state files.
 func sourceConnString(ctx context.Context, a *cli.App) (string, error) {
-	t, err := a.Target(ctx)
+	t, err := a.Sessions.Target(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -32,7 +32,7 @@ func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 	if mayBeSameTree(recorded, source) {
 		return false
 	}
-	a.Warn(fmt.Sprintf("warning: '%s' holds data from %s, but this command connects to %s; check the servers and the chroot", file, recorded, source))
+	a.IO.Warn(fmt.Sprintf("warning: '%s' holds data from %s, but this command connects to %s; check the servers and the chroot", file, recorded, source))
 	return true
 }
 
@@ -60,7 +60,7 @@ func warnOfReplacedDirectory(a *cli.App, from, to location.Location, overwrite b
 	if recorded := mirror.SourceOf(from.Path, to.Path); recorded != "" {
 		warnOfOtherSource(a, to.Path, recorded, source)
 	} else if was := earlier.Chroot(); was != strings.TrimSuffix(chroot, "/") && earlier.Origin() == from.Path {
-		a.Warn(fmt.Sprintf("%s records the chroot %s, but this command reads %s: check the chroot", to.Path, cmp.Or(was, "none"), source))
+		a.IO.Warn(fmt.Sprintf("%s records the chroot %s, but this command reads %s: check the chroot", to.Path, cmp.Or(was, "none"), source))
 	}
 	return source, nil
 }

@@ -53,7 +53,7 @@ To clean up regardless of other clients, use -f.`,
 				opts.IfVersion = &version
 			}
 
-			g, err := a.OpenGate(cmd)
+			g, err := a.Mutations.OpenGate(cmd)
 			if err != nil {
 				return err
 			}
@@ -66,7 +66,7 @@ To clean up regardless of other clients, use -f.`,
 			if !hasResult(err) {
 				return err
 			}
-			return cmp.Or(a.Print(render.Silent{Value: all}), ignoreMissing(force, err))
+			return cmp.Or(a.IO.Print(render.Silent{Value: all}), ignoreMissing(force, err))
 		},
 	}
 
@@ -86,7 +86,7 @@ func pathsToRemove(a *cli.App, args []string) []string {
 	paths := patternsOf(a, args)
 	for i, arg := range args {
 		if before, after, found := strings.Cut(arg, "//"); found && arg[0] != '/' && pattern.HasMeta(after) {
-			paths[i] = a.Pattern(strings.TrimSuffix(a.Path(before), "/") + "//" + after)
+			paths[i] = a.Shell.Pattern(strings.TrimSuffix(a.Shell.Path(before), "/") + "//" + after)
 		}
 	}
 	return paths
@@ -108,5 +108,5 @@ func printDeletions(a *cli.App, targets []ops.Entry, err error) error {
 	for i, v := range targets {
 		targets[i] = ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
 	}
-	return cmp.Or(a.Print(listingTable(render.Rows(targets), listStyle{fullPaths: true})), err)
+	return cmp.Or(a.IO.Print(listingTable(render.Rows(targets), listStyle{fullPaths: true})), err)
 }

@@ -53,7 +53,7 @@ Exit codes:
 	f.value.Flag(cmd)
 	cmd.Flags().Int32VarP(&f.version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
 	cmd.Flags().BoolVar(&f.create, "create", false, "create the znode and its parents if they are missing")
-	cli.ZkCliFlag(a, cmd, &f.inBase64, "base64", "b")
+	a.Shell.ZkCliFlag(cmd, &f.inBase64, "base64", "b")
 	addStatFlag(cmd)
 
 	return cmd
@@ -61,7 +61,7 @@ Exit codes:
 
 // run replaces the value of a znode.
 func (f *setFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	data, given, err := f.value.Read(a, cmd, path, args[1:])
 	switch {
 	case err != nil:
@@ -79,7 +79,7 @@ func (f *setFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		}
 	}
 
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (f *setFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 
 	now := statResult{Path: path, Stat: stat}
-	return cmp.Or(a.Print(render.Silent{Value: now}), printStatsIfRequested(a, cmd, []statResult{now}))
+	return cmp.Or(a.IO.Print(render.Silent{Value: now}), printStatsIfRequested(a, cmd, []statResult{now}))
 }
 
 // rejectErasure fails unless the znode is missing or has an empty value. It is for an empty stdin, which is what a
@@ -120,6 +120,6 @@ func rejectErasure(a *cli.App, g *mutation.Gate, path string) error {
 	}
 
 	// The exit code is not that of bad data, which would keep a worker from retrying the failed program.
-	a.ShowProblem(cli.Problem{Op: "set", Path: path, Reason: "stdin is empty, so the value was not replaced", Code: exit.No, Hint: a.Addressed(eraseValue.With(path))})
+	a.Reporter.ShowProblem(cli.Problem{Op: "set", Path: path, Reason: "stdin is empty, so the value was not replaced", Code: exit.No, Hint: a.IO.Addressed(eraseValue.With(path))})
 	return cli.Reported(exit.No)
 }

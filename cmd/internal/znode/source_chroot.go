@@ -20,7 +20,7 @@ func requirePathForChroot(a *cli.App, cmd *cobra.Command, tree backup.Tree, dest
 		return nil
 	}
 
-	t, err := a.Target(cmd.Context())
+	t, err := a.Sessions.Target(cmd.Context())
 	if err != nil || t.Chroot != "" {
 		return err
 	}

@@ -88,9 +88,9 @@ func (f *statFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		}
 
 		if isList(a, args, paths) {
-			return cmp.Or(a.Print(statsTable(all, f.owner)), failures.OrNil())
+			return cmp.Or(a.IO.Print(statsTable(all, f.owner)), failures.OrNil())
 		}
-		return a.Print(statRecord(all[0], f.owner))
+		return a.IO.Print(statRecord(all[0], f.owner))
 	})
 }
 

@@ -23,7 +23,7 @@ func hasStatFlag(cmd *cobra.Command) bool {
 // printStatsIfRequested prints the Stats if --stat is set and the format is text. It is for commands whose JSON output
 // already includes them.
 func printStatsIfRequested(a *cli.App, cmd *cobra.Command, all []statResult) error {
-	if !hasStatFlag(cmd) || a.Output != "text" {
+	if !hasStatFlag(cmd) || a.IO.Output != "text" {
 		return nil
 	}
 	return showStats(a, all)
@@ -34,12 +34,12 @@ func showStats(a *cli.App, all []statResult) error {
 		return nil
 	}
 	if a.Shell.MidLine {
-		fmt.Fprintln(a.Out)
+		fmt.Fprintln(a.IO.Out)
 	}
 	if len(all) > 1 {
-		return a.Print(statsTable(all, false))
+		return a.IO.Print(statsTable(all, false))
 	}
-	return a.Print(statRecord(all[0], false))
+	return a.IO.Print(statRecord(all[0], false))
 }
 
 // readAndPrintStatsIfRequested reads and prints the Stats if --stat is set. It is for commands whose output does not

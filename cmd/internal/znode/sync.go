@@ -25,7 +25,7 @@ command instead.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Znode.Optional()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { return conn.Sync(ctx, a.Paths(args)[0]) })
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { return conn.Sync(ctx, a.Shell.Paths(args)[0]) })
 		},
 	}
 }

@@ -37,20 +37,20 @@ change by another client.`,
 				var failures ops.Failures
 				for _, path := range paths {
 					stat, err := conn.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) { return data, nil })
-					if errors.Is(err, ops.ErrNoNode) && !noCreate && !pattern.HasWildcard(a.Pattern(path)) {
+					if errors.Is(err, ops.ErrNoNode) && !noCreate && !pattern.HasWildcard(a.Shell.Pattern(path)) {
 						stat, err = createIfMissing(ctx, conn, path)
 					}
 					if err == nil {
 						all = append(all, statResult{Path: path, Stat: stat})
 					} else if err = failures.Add(err); err != nil {
 						if len(all) > 0 {
-							a.ErrorWarning(display.PartialProgress(ctx, "touch", path, display.CountPhrase(len(all), "znode", "touched"), err))
+							a.IO.ErrorWarning(display.PartialProgress(ctx, "touch", path, display.CountPhrase(len(all), "znode", "touched"), err))
 						}
 						return err
 					}
 				}
 
-				return cmp.Or(a.Print(render.Silent{Value: all}), failures.OrNil())
+				return cmp.Or(a.IO.Print(render.Silent{Value: all}), failures.OrNil())
 			})
 		},
 	}

@@ -62,14 +62,14 @@ JSON output is nested like the tree, and does not truncate values. For a glob pa
 			}
 
 			opts.Stat, opts.HideKeepers = opts.Stat || opts.withUnits, true
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfRequested(ctx, cmd, conn); err != nil {
 					return err
 				}
 
-				path := a.Paths(args)[0]
+				path := a.Shell.Paths(args)[0]
 				trees, err := readTrees(ctx, a, conn, []string{path}, opts)
-				if len(trees) == 0 && errors.Is(err, ops.ErrNoNode) && isGlob(a.Pattern(path)) {
+				if len(trees) == 0 && errors.Is(err, ops.ErrNoNode) && isGlob(a.Shell.Pattern(path)) {
 					return drawMatches(ctx, a, conn, path, opts)
 				}
 				if len(trees) == 0 || (len(trees[0].Children) == 0 && err != nil) {
@@ -77,7 +77,7 @@ JSON output is nested like the tree, and does not truncate values. For a glob pa
 				}
 
 				views, styleErr := treeViews(ctx, a, conn, trees, opts)
-				return cmp.Or(a.Print(views[0]), styleErr, err)
+				return cmp.Or(a.IO.Print(views[0]), styleErr, err)
 			})
 		},
 	}
@@ -94,7 +94,7 @@ JSON output is nested like the tree, and does not truncate values. For a glob pa
 
 // drawMatches draws the subtree of each znode that matches the glob path.
 func drawMatches(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts treeOptions) error {
-	paths, failures, err := visibleMatches(ctx, conn, []string{a.Pattern(path)})
+	paths, failures, err := visibleMatches(ctx, conn, []string{a.Shell.Pattern(path)})
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func drawMatches(ctx context.Context, a *cli.App, conn *ops.Conn, path string, o
 	failures = slices.DeleteFunc(failures, func(f *ops.Error) bool { return isDeletedMatch([]string{path}, f.Path, f) })
 
 	views, err := treeViews(ctx, a, conn, trees, opts)
-	return cmp.Or(a.Print(render.Parts{Value: trees, Views: views}), err, failures.OrNil())
+	return cmp.Or(a.IO.Print(render.Parts{Value: trees, Views: views}), err, failures.OrNil())
 }
 
 // treeViews sorts and colours trees as the output requires, and returns a view of each. It returns the views even if
@@ -140,7 +140,7 @@ func treeViews(ctx context.Context, a *cli.App, conn *ops.Conn, trees []*treeNod
 // an [ops.Failures].
 func readTrees(ctx context.Context, a *cli.App, conn *ops.Conn, roots []string, opts treeOptions) ([]*treeNode, error) {
 	const indent, pipeWidth, minPreview = 4, 120, 12
-	columns, _ := a.Window()
+	columns, _ := a.IO.Window()
 
 	var failures ops.Failures
 	var trees []*treeNode
@@ -153,7 +153,7 @@ func readTrees(ctx context.Context, a *cli.App, conn *ops.Conn, roots []string, 
 		b := newTreeNode(a, v, opts)
 		switch {
 		case !opts.Data || v.Err != nil:
-		case display.IsStructured(a.Output):
+		case display.IsStructured(a.IO.Output):
 			b.Payload = render.Bytes(v.Data)
 		case len(v.Data) > 0:
 			b.label += " = "
@@ -175,9 +175,9 @@ func readTrees(ctx context.Context, a *cli.App, conn *ops.Conn, roots []string, 
 
 // previewValue formats a value for one line of the tree.
 func previewValue(a *cli.App, data []byte, width int) string {
-	if a.Terminal {
+	if a.IO.Terminal {
 		switch v := valuetext.Decode(data); {
-		case a.Output == "wide":
+		case a.IO.Output == "wide":
 			return v.Line(valuetext.Whole)
 		case v.IsBinary():
 			return v.Line(width)
@@ -203,7 +203,7 @@ func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {
 	}
 	b.style = znodeNameStyle(&v.Stat)
 	b.Size = new(v.Stat.DataLength)
-	b.label += "  " + render.Size(*b.Size).Text(a.Terminal || opts.withUnits)
+	b.label += "  " + render.Size(*b.Size).Text(a.IO.Terminal || opts.withUnits)
 	if opts.Depth > 0 && v.Depth == opts.Depth && v.Stat.NumChildren > 0 {
 		b.Hidden = v.Stat.NumChildren
 		b.label += fmt.Sprintf("  +%d", b.Hidden)

@@ -60,7 +60,7 @@ comment. On success, zooctl prints the created paths. On failure, it reports whi
 
 // runTxn reads operations from a file or stdin, and applies them atomically.
 func runTxn(a *cli.App, cmd *cobra.Command, args []string) error {
-	in, name := a.In, "stdin"
+	in, name := a.IO.In, "stdin"
 	if len(args) == 1 && args[0] != "-" {
 		f, err := input.Open(cmd.Context(), args[0])
 		if err != nil {
@@ -70,7 +70,7 @@ func runTxn(a *cli.App, cmd *cobra.Command, args []string) error {
 		in, name = f, args[0]
 	}
 
-	txn, steps, err := readTxn(a, input.Reader(cmd.Context(), in), a.MaxValue(cmd.Context()))
+	txn, steps, err := readTxn(a, input.Reader(cmd.Context(), in), a.Sessions.MaxValue(cmd.Context()))
 	if err != nil {
 		return &cli.Failure{Op: "txn", Path: name, Err: err}
 	}
@@ -78,7 +78,7 @@ func runTxn(a *cli.App, cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "the input %q contains no operations", name)
 	}
 
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func runTxn(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	return a.Print(transactionView(steps, results))
+	return a.IO.Print(transactionView(steps, results))
 }
 
 // readTxn parses the operations of a transaction, with their positions in the input.
@@ -168,7 +168,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 		return wire.MultiOp{}, err
 	}
 
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	sent := path
 	if *sequential {
 		sent += "0" // the name may consist of the sequence number alone

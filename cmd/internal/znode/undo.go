@@ -89,7 +89,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 		return err
 	}
 
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 		return err
 	}
 	if len(args) == 2 {
-		opts.Part = a.Pattern(args[1])
+		opts.Part = a.Shell.Pattern(args[1])
 	}
 
 	var namedEnsemble string
@@ -108,10 +108,10 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 
 	var source *mutation.Gate
 	if e.Source != "" {
-		if source, err = a.OnEnsemble(cmd.Context(), e.Source, e.SourceContext).Gate(cmd); err != nil {
+		if source, err = a.OnEnsemble(cmd.Context(), e.Source, e.SourceContext).Mutations.Gate(cmd); err != nil {
 			return err
 		}
-		if g, err = a.OnEnsemble(cmd.Context(), e.Ensemble, e.Context).Gate(cmd); err != nil {
+		if g, err = a.OnEnsemble(cmd.Context(), e.Ensemble, e.Context).Mutations.Gate(cmd); err != nil {
 			return err
 		}
 	}
@@ -128,9 +128,9 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 
 	what := e.Command
 	if opts.Part != "" {
-		what += ", at " + a.Path(args[1])
+		what += ", at " + a.Shell.Path(args[1])
 	}
-	if a.Terminal {
+	if a.IO.Terminal {
 		where := g.Ensemble.Name
 		if source != nil {
 			where = source.Ensemble.Name + " to " + where
@@ -139,10 +139,10 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	}
 
 	if opts.DryRun {
-		if a.Terminal {
-			a.Notice("would undo: " + what)
+		if a.IO.Terminal {
+			a.IO.Notice("would undo: " + what)
 		}
-		return a.Print(render.Table[journal.Step]{
+		return a.IO.Print(render.Table[journal.Step]{
 			Rows: render.Rows(steps),
 			Columns: []render.Column[journal.Step]{
 				{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
@@ -157,7 +157,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	}
 
 	r := undoResult{e.ID, e.Command, n["create"], n["change"], n["delete"]}
-	return a.Print(render.Text{
+	return a.IO.Print(render.Text{
 		Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", what, r.Created, r.Changed, r.Deleted),
 		Value: r,
 	})
@@ -226,7 +226,7 @@ func parseEntryNumber(cmd *cobra.Command, text string) (int, error) {
 
 // undoCompletions returns the IDs of the journal entries that have not been undone, for shell completion.
 func undoCompletions(a *cli.App) []string {
-	all, _ := a.Journal().List() // completion cannot report errors
+	all, _ := a.Mutations.Journal().List() // completion cannot report errors
 	var numbers []string
 	for _, e := range all {
 		if !e.Undone {

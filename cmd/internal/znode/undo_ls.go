@@ -23,12 +23,12 @@ cluster that the command used, or else its first server. Use -o wide to see all 
   zooctl undo ls -o json`,
 		Annotations: spec.Local(spec.IfEmpty("the undo journal is empty")),
 		RunE: func(*cobra.Command, []string) error {
-			all, err := a.Journal().List()
+			all, err := a.Mutations.Journal().List()
 			if err != nil {
 				return &cli.Failure{Op: "undo ls", Err: err}
 			}
 
-			return a.Print(render.Table[journal.Entry]{
+			return a.IO.Print(render.Table[journal.Entry]{
 				Rows: render.Rows(all),
 				Columns: []render.Column[journal.Entry]{
 					{Name: "number", Cell: func(e journal.Entry) any { return e.ID }},
@@ -47,7 +47,7 @@ cluster that the command used, or else its first server. Use -o wide to see all 
 					{
 						Name: "ensemble",
 						Cell: func(e journal.Entry) any {
-							if a.Terminal && a.Output == "text" && e.EnsembleName != "" {
+							if a.IO.Terminal && a.IO.Output == "text" && e.EnsembleName != "" {
 								return e.EnsembleName
 							}
 							return e.Ensemble

@@ -40,7 +40,7 @@ previous data and ACL.`,
 			if err != nil {
 				return err
 			}
-			changes, err := a.Journal().Changes(n)
+			changes, err := a.Mutations.Journal().Changes(n)
 			if err != nil {
 				return &cli.Failure{Op: "undo show", Path: args[0], Err: err}
 			}
@@ -50,7 +50,7 @@ previous data and ACL.`,
 				rows[i] = savedChangeOf(c)
 			}
 
-			return a.Print(render.Table[savedChange]{
+			return a.IO.Print(render.Table[savedChange]{
 				Rows: render.Rows(rows),
 				Columns: []render.Column[savedChange]{
 					{Name: "action", Cell: func(c savedChange) any { return c.Action }},

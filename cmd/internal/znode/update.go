@@ -101,7 +101,7 @@ func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "expected either --field or a command after --")
 	}
 
-	path := a.Path(args[0])
+	path := a.Shell.Path(args[0])
 	code := 0
 	edit, err := setFields(cmd, path, f.fields)
 	if err == nil && argv != nil {
@@ -111,20 +111,20 @@ func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	g, err := a.OpenGate(cmd)
+	g, err := a.Mutations.OpenGate(cmd)
 	if err != nil {
 		return err
 	}
 	stat, err := g.Update(path, edit)
 	if errors.Is(err, errFilterFailed) {
-		a.Notice("update " + path + ": " + errFilterFailed.Error())
+		a.IO.Notice("update " + path + ": " + errFilterFailed.Error())
 		return cli.Exit(code)
 	}
 	if err != nil {
 		return err
 	}
 
-	return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
+	return a.IO.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 }
 
 // setFields returns a function that sets fields of a JSON value.
@@ -219,25 +219,25 @@ func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, c
 	if err := (runner.Command{Argv: argv}).Check(); err != nil {
 		return nil, err
 	}
-	t, err := a.Target(cmd.Context())
+	t, err := a.Sessions.Target(cmd.Context())
 
 	return func(data []byte) ([]byte, error) {
 		ctx, stop := context.WithCancelCause(cmd.Context())
 		defer stop(nil)
 
-		out := &valueBuffer{limit: a.MaxValue(ctx), onFull: stop}
-		run := a.ChildCommand(t, argv)
+		out := &valueBuffer{limit: a.Sessions.MaxValue(ctx), onFull: stop}
+		run := a.Processes.ChildCommand(t, argv)
 		run.Env = append(run.Env, "ZOOCTL_PATH="+path)
 		run.Stdin, run.Stdout = bytes.NewReader(data), out
 
-		status, err := cli.RunStep(ctx, a, run)
+		status, err := a.Processes.RunStep(ctx, run)
 		switch {
 		case out.err != nil:
 			return nil, out.err
 		case err == nil && status != 0:
 			*code, err = status, errFilterFailed
 		case err == nil && len(out.data) == 0 && len(data) > 0:
-			a.Notice("update " + path + ": the command has printed nothing, so the value becomes empty")
+			a.IO.Notice("update " + path + ": the command has printed nothing, so the value becomes empty")
 		}
 		return out.data, err
 	}, err

@@ -62,7 +62,7 @@ expression, as in --value-re '^ready\n?$'.`,
 				return cli.UsageErrorf(cmd, "--gone cannot be used with other conditions")
 			}
 
-			opts.OnMessage = a.Notice
+			opts.OnMessage = a.IO.Notice
 			return runWait(a, cmd, patternsOf(a, args), opts)
 		},
 	}
@@ -82,7 +82,7 @@ expression, as in --value-re '^ready\n?$'.`,
 
 func runWait(a *cli.App, cmd *cobra.Command, patterns []string, opts watch.WaitOptions) error {
 	ctx := cmd.Context()
-	dial := a.Keep(ctx, false).OpenForWatch
+	dial := a.Sessions.Keep(ctx, false).OpenForWatch
 	opened, err := dial(ctx, 0)
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func runWait(a *cli.App, cmd *cobra.Command, patterns []string, opts watch.WaitO
 
 	wait := spec.WaitOf(cmd)
 	opts.Once = wait.IsNonBlocking()
-	ctx, cancel := await.WithOptionalTimeout(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
+	ctx, cancel := await.WithOptionalTimeout(ctx, a.Line.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
 
 	var unmet atomic.Value
@@ -107,7 +107,7 @@ func runWait(a *cli.App, cmd *cobra.Command, patterns []string, opts watch.WaitO
 	opts.OnUnmet = func(condition string) {
 		unmet.Store(cmp.Or(condition, "the conditions must hold for "+opts.Stable.String()))
 	}
-	defer waitreason.Show(a.Err, a.Quiet, func(context.Context) (string, error) { return fmt.Sprint("waiting: ", unmet.Load()), nil })()
+	defer waitreason.Show(a.IO.Err, a.IO.Quiet, func(context.Context) (string, error) { return fmt.Sprint("waiting: ", unmet.Load()), nil })()
 
 	// The first connection is the one that is already open. Later ones are dialed anew.
 	return watch.Wait(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {

@@ -29,7 +29,7 @@ type watchFlags struct {
 	until        string
 	events       []string
 	paths        []string // literal paths and globs, for messages
-	patterns     []string // paths, as returned by [cli.App.Pattern]
+	patterns     []string // paths, as returned by [cli.ShellState.Pattern]
 	values, diff bool
 	stateFile    string
 	onChange     onChangeFlags
@@ -68,7 +68,7 @@ Exit codes:
 				return err
 			}
 
-			w.paths = a.Paths(paths)
+			w.paths = a.Shell.Paths(paths)
 			w.patterns = patternsOf(a, paths)
 			w.opts.HideKeepers = true
 			for i, text := range w.opts.Ignore {
@@ -177,7 +177,7 @@ func ignorePattern(a *cli.App, text string) (string, error) {
 	if name := strings.TrimSuffix(text, "/"); name != "" && !strings.Contains(name, "/") {
 		text = "/**/" + name
 	} else if text != "" {
-		text = a.Pattern(text)
+		text = a.Shell.Pattern(text)
 	}
 	_, err := pattern.ParseSubtrees(text)
 	return text, err
@@ -191,7 +191,7 @@ func (w *watchFlags) warnOfUnreachableIgnores(a *cli.App) {
 		tops = append(tops, pattern.Root(text))
 	}
 
-	tally := selector.New(a.Notice)
+	tally := selector.New(a.IO.Notice)
 	for _, text := range w.opts.Ignore {
 		if p, err := pattern.ParseSubtrees(text); err == nil && !slices.ContainsFunc(tops, p.Reaches) {
 			tally.AddSubtrees("--ignore", pattern.Plain(text), "no znode")
@@ -205,7 +205,7 @@ func (w *watchFlags) warnOfUnreachableIgnores(a *cli.App) {
 func (w *watchFlags) warnOfFilteredInitial(a *cli.App) {
 	dropsCreated := w.limits.Only != nil && !slices.Contains(*w.limits.Only, watch.Created)
 	if w.opts.Initial && dropsCreated && w.limits.Until == nil {
-		a.ErrorNotice("--initial has no effect, because it reports created events; add created to --event, or omit --initial")
+		a.IO.ErrorNotice("--initial has no effect, because it reports created events; add created to --event, or omit --initial")
 	}
 }
 
@@ -247,16 +247,16 @@ func (w *watchFlags) classifyAsSaved(state *watch.State) {
 
 // runWatch prints each change, or runs argv for the changes.
 func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error {
-	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
+	ctx, stop := cli.WhileRead(cmd.Context(), a.IO.Out)
 	defer stop()
 
 	// A watch with a time limit is a step of a batch job. If it waited for a ticket until the end, it would succeed
 	// without having seen the changes.
-	sessions := a.Keep(ctx, argv != nil)
+	sessions := a.Sessions.Keep(ctx, argv != nil)
 	sessions.WaitsForTicket = w.limits.For == 0
 
 	dial := sessions.OpenForWatch
-	w.opts.OnMessage = a.Notice
+	w.opts.OnMessage = a.IO.Notice
 	source, err := sourceConnString(ctx, a)
 	if err != nil {
 		return err
@@ -303,14 +303,14 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	}
 
 	if argv == nil {
-		return w.wrapTimeout(cmd, a.Print(eventsView(a, w.flattenEvents(changed.Batches(ctx)), w.values)))
+		return w.wrapTimeout(cmd, a.IO.Print(eventsView(a, w.flattenEvents(changed.Batches(ctx)), w.values)))
 	}
 
-	t, err := a.Target(ctx)
+	t, err := a.Sessions.Target(ctx)
 	if err != nil {
 		return err
 	}
-	w.onChange.OnMessage, w.onChange.OnWarning = a.Notice, a.Warn
+	w.onChange.OnMessage, w.onChange.OnWarning = a.IO.Notice, a.IO.Warn
 	w.onChange.Command = commandForEvents(a, t, argv, w.diff)
 	code, err := changed.Run(ctx, w.onChange.Options)
 	if err != nil {

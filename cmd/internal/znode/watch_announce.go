@@ -14,7 +14,7 @@ import (
 // announce tells a user at a terminal what is being watched. It names the paths that do not exist, because a
 // mistyped path would otherwise look like a znode that never changes.
 func (w *watchFlags) announce(a *cli.App, watcher *watch.Watcher) {
-	if !isTerminalText(a) || a.Quiet {
+	if !isTerminalText(a) || a.IO.Quiet {
 		return
 	}
 
@@ -22,7 +22,7 @@ func (w *watchFlags) announce(a *cli.App, watcher *watch.Watcher) {
 	if w.opts.Recursive {
 		scope = " recursively"
 	}
-	a.Notice("watching " + listPaths(w.paths, "and") + scope)
+	a.IO.Notice("watching " + listPaths(w.paths, "and") + scope)
 
 	// An unreadable znode may hide the znodes below it, so they are not known to be missing.
 	denied := slices.Collect(watcher.Denied())
@@ -37,9 +37,9 @@ func (w *watchFlags) announce(a *cli.App, watcher *watch.Watcher) {
 	}
 	switch {
 	case len(missing) == 1:
-		a.Notice(missing[0] + " does not exist yet")
+		a.IO.Notice(missing[0] + " does not exist yet")
 	case len(missing) > 1:
-		a.Notice(listPaths(missing, "and") + " do not exist yet")
+		a.IO.Notice(listPaths(missing, "and") + " do not exist yet")
 	}
 
 	var unmatched []string
@@ -49,7 +49,7 @@ func (w *watchFlags) announce(a *cli.App, watcher *watch.Watcher) {
 		}
 	}
 	if len(unmatched) > 0 {
-		a.Notice("no znode matches " + listPaths(unmatched, "or") + " yet")
+		a.IO.Notice("no znode matches " + listPaths(unmatched, "or") + " yet")
 	}
 }
 

@@ -140,7 +140,7 @@ func (l eventLog) Entries() iter.Seq2[render.LogEntry, error] {
 }
 
 func (l eventLog) Width() int {
-	columns, _ := l.app.Window()
+	columns, _ := l.app.IO.Window()
 	if columns == 0 && l.app.Shell.InShell {
 		// A background job prints through the shell, which writes to stdout.
 		columns, _, _ = term.GetSize(int(os.Stdout.Fd()))
@@ -204,7 +204,7 @@ func (o eventOutput) logEntry(a *cli.App, values bool) render.LogEntry {
 		Time:    o.Time,
 		Kind:    eventStyle(kind).Text(o.Event),
 		Path:    o.Path,
-		Details: o.details(a.Output == "wide"),
+		Details: o.details(a.IO.Output == "wide"),
 		Note:    o.note(true),
 		Removed: o.Removed,
 		Added:   o.Added,

@@ -17,10 +17,10 @@ import (
 // the events on stdin and in environment variables.
 func commandForEvents(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
 	noticeOmittedPaths := sync.OnceFunc(func() {
-		a.Notice("ZOOCTL_PATHS is empty, because the changed paths exceed 100 KiB; the command can read all changes from stdin")
+		a.IO.Notice("ZOOCTL_PATHS is empty, because the changed paths exceed 100 KiB; the command can read all changes from stdin")
 	})
 	return func(events []watch.Event) runner.Command {
-		run := a.ChildCommand(t, argv)
+		run := a.Processes.ChildCommand(t, argv)
 		run.SuspendSignals = nil // a signal that terminates the child also stops the watch
 		run.Stdin = &eventJSONReader{events: events, diff: diff}
 		paths := pathLines(events)

@@ -50,12 +50,12 @@ func addWatchFlag(a *cli.App, cmd *cobra.Command, keys watchKeysFunc) {
 	}
 
 	var asked bool
-	cli.ZkCliFlag(a, cmd, &asked, "watch", "w")
+	a.Shell.ZkCliFlag(cmd, &asked, "watch", "w")
 
 	answer := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if isLegacyWatchSyntax(a, cmd, args) {
-			a.Notice(cli.CommandName(cmd) + ": " + args[1] + " after the path stands for -w, as in zkCli.sh")
+			a.IO.Notice(cli.CommandName(cmd) + ": " + args[1] + " after the path stands for -w, as in zkCli.sh")
 			args, asked = args[:1], true
 			cmd.Flag("watch").Changed = true
 		}
@@ -80,7 +80,7 @@ func setWatches(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string,
 	for _, path := range paths {
 		all, err := keys(ctx, conn, path)
 		for i := 0; i < len(all) && err == nil; i++ {
-			err = a.Shell.Watches.Once(ctx, conn, all[i].On(a.Shell.Ensemble), a.Output, nil)
+			err = a.Shell.Watches.Once(ctx, conn, all[i].On(a.Shell.Ensemble), a.IO.Output, nil)
 		}
 		if err == nil {
 			continue
@@ -98,8 +98,8 @@ func setWatches(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string,
 // watch". It returns false if the second argument is the name of an existing znode.
 func isLegacyWatchSyntax(a *cli.App, cmd *cobra.Command, args []string) (old bool) {
 	if len(args) == 2 && (args[1] == "true" || args[1] == "watch") {
-		_ = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // the command itself will report any error
-			_, found, err := conn.Exists(ctx, a.Path(args[1]))
+		_ = a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // the command itself will report any error
+			_, found, err := conn.Exists(ctx, a.Shell.Path(args[1]))
 			old = err == nil && !found
 			return err
 		})

@@ -30,7 +30,7 @@ through --auth or the context. This command requires ZooKeeper 3.7 or later.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				found, err := conn.WhoAmI(ctx)
 				if err != nil {
 					return err
@@ -40,7 +40,7 @@ through --auth or the context. This command requires ZooKeeper 3.7 or later.`,
 				for i, f := range found {
 					all[i] = identity(f)
 				}
-				return a.Print(render.Table[identity]{
+				return a.IO.Print(render.Table[identity]{
 					Rows: render.Rows(all),
 					Columns: []render.Column[identity]{
 						{Name: "scheme", Cell: func(i identity) any { return i.Scheme }},

@@ -18,14 +18,14 @@ func AddAtFlag(cmd *cobra.Command) {
 // Env returns the environment for opening cmd's location arguments. Call it after flag parsing.
 func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 	e := &location.Env{
-		Names:    appAdapter{a, cmd},
-		Home:     appAdapter{a, cmd},
+		Names:    names{a.Shell, a, cmd},
+		Home:     ensembleOf(a, cmd),
 		Command:  cli.CommandName(cmd),
-		In:       input.Reader(cmd.Context(), a.In),
-		StateDir: a.Dirs().State,
-		Notice:   func(message string) { a.Notice(a.Addressed(message)) },
-		Warn:     a.Warn,
-		Progress: func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
+		In:       input.Reader(cmd.Context(), a.IO.In),
+		StateDir: a.Shell.Dirs().State,
+		Notice:   func(message string) { a.IO.Notice(a.IO.Addressed(message)) },
+		Warn:     a.IO.Warn,
+		Progress: func(phase string, total int) mutation.Bar { return a.IO.Progress(phase, total) },
 
 		HasIgnoreFlag: cmd.Flags().Lookup("ignore") != nil,
 		HasStableFlag: cmd.Flags().Lookup("stable") != nil,
@@ -36,31 +36,44 @@ func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 	return e
 }
 
-// appAdapter exposes a command and its ensemble to package location.
-type appAdapter struct {
-	*cli.App
+// ensemble implements [location.Ensemble] for a command.
+type ensemble struct {
+	*cli.Sessions
 
-	cmd *cobra.Command
+	mutations *cli.Mutations
+	cmd       *cobra.Command
 }
 
-func (a appAdapter) Gate() (*mutation.Gate, error) { return a.App.Gate(a.cmd) }
+func ensembleOf(a *cli.App, cmd *cobra.Command) ensemble {
+	return ensemble{&a.Sessions, &a.Mutations, cmd}
+}
 
-func (a appAdapter) CheckGuards() error {
-	_, err := a.OpenGate(a.cmd)
+func (e ensemble) Gate() (*mutation.Gate, error) { return e.mutations.Gate(e.cmd) }
+
+func (e ensemble) CheckGuards() error {
+	_, err := e.mutations.OpenGate(e.cmd)
 	return err
 }
 
-func (a appAdapter) InContext(name string) location.Ensemble {
-	return appAdapter{a.App.InContext(name), a.cmd}
+// names implements [location.Names] for a command.
+type names struct {
+	*cli.ShellState
+
+	app *cli.App
+	cmd *cobra.Command
 }
 
-func (a appAdapter) OnServers(servers string) location.Ensemble {
-	other := a.Nested(a.Streams())
-	other.Line.Ensemble, other.Line.Target = cli.Ensemble{Servers: servers}, nil
-	return appAdapter{other, a.cmd}
+func (n names) InContext(name string) location.Ensemble {
+	return ensembleOf(n.app.InContext(name), n.cmd)
 }
 
-func (a appAdapter) IsEnsemble(name string) bool {
-	_, err := a.NamedEnsemble(name)
+func (n names) OnServers(servers string) location.Ensemble {
+	other := n.app.Clone()
+	other.Line.Ensemble, other.Sessions.Resolved = cli.Ensemble{Servers: servers}, nil
+	return ensembleOf(other, n.cmd)
+}
+
+func (n names) IsEnsemble(name string) bool {
+	_, err := n.app.Sessions.NamedEnsemble(name)
 	return err == nil
 }

@@ -134,7 +134,7 @@ func (o *operator) run(line string, d *dialog) int {
 	defer a.Shell.Close()
 	a.Shell.Interactive = d.atPrompt
 	if d.answer != "" {
-		a.In, a.Answerable = d, true
+		a.IO.In, a.IO.CanPrompt = d, true
 	}
 
 	words := strings.Fields(line)

@@ -143,7 +143,7 @@ func TestSafeguardsRejectUnattendedWrites(t *testing.T) {
 
 	// The session is the second defence, in case a command omits its own check.
 	a := cmdtest.NewApp(o.env(), &dialog{}, &dialog{})
-	cfg, err := a.InContext("read-only").DialConfig(t.Context(), 0)
+	cfg, err := a.InContext("read-only").Sessions.DialConfig(t.Context(), 0)
 	require.NoError(t, err)
 	assert.True(t, cfg.ReadOnly, "ReadOnly in the session settings of a read-only context")
 }

@@ -37,7 +37,7 @@
 
 - promise: A write outside the shell needs an absolute path.
   file: cmd/internal/cli/relative_paths.go
-  old: 'err = argument.RequireAbsolute(a.Shell.Getenv, arg)'
+  old: 'err = argument.RequireAbsolute(c.shell.Getenv, arg)'
   new: 'err = nil'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
@@ -121,7 +121,7 @@
 
 - promise: The commands of zkCli.sh take paths literally.
   file: cmd/internal/znode/patterns.go
-  old: 'a.ParsedLine().LiteralPaths'
+  old: 'a.Line.Parsed().LiteralPaths'
   new: 'false'
   package: ./cmd/internal/znode
   test: TestScript/cli/zkcli_literal_paths

@@ -114,8 +114,8 @@
 
 - promise: A failed export says that it kept the old file, even with --quiet.
   file: cmd/internal/znode/export.go
-  old: a.ErrorWarning(transfer.DescribeKept(name))
-  new: a.ErrorNotice(transfer.DescribeKept(name))
+  old: a.IO.ErrorWarning(transfer.DescribeKept(name))
+  new: a.IO.ErrorNotice(transfer.DescribeKept(name))
   package: ./cmd/internal/znode
   test: TestMixedCopyNeverReplacesAnEarlierOne
 

@@ -324,8 +324,8 @@
 
 - promise: stdout carries only the result.
   file: cmd/internal/znode/apply.go
-  old: 'Out: a.Err, Err'
-  new: 'Out: a.Out, Err'
+  old: 'Out: a.IO.Err, Err'
+  new: 'Out: a.IO.Out, Err'
   package: ./cmd/internal/e2e/safeguards
   test: TestRiskyCommandsAskOnceAndWriteOnlyAfterYes
 

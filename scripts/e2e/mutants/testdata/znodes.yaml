@@ -40,9 +40,9 @@
 # Patterns and subtrees
 
 - promise: The shell's current znode is never a pattern.
-  file: cmd/internal/cli/app.go
-  old: pattern.Anchor(a.Path(arg), a.Shell.Dir)
-  new: pattern.Anchor(a.Path(arg), "/")
+  file: cmd/internal/cli/shell_paths.go
+  old: pattern.Anchor(s.Path(arg), s.Dir)
+  new: pattern.Anchor(s.Path(arg), "/")
   package: ./cmd/internal/repl
   test: TestScript/cli/literal_current_znode
 

@@ -1,4 +1,4 @@
-package cli
+package repl
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
@@ -16,56 +17,40 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// Job is a command running in the background of a shell.
-type Job = subprocess.BackgroundJob
-
-// StartJob runs a command line in the background on its own sessions. Its stdout goes to out, as does its
+// startBackgroundJob runs a command line in the background on its own sessions. Its stdout goes to out, as does its
 // stderr on a terminal.
-func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
-	line, _ := a.tokenize(words)
-	a.startJob(ctx, out, words, line, true, nil)
+func startBackgroundJob(ctx context.Context, a *cli.App, out io.Writer, words []string) int {
+	line, _ := tokenize(a, words)
+	startJob(ctx, a, out, words, line, true, nil)
 	return 0
 }
 
 // startJob starts a background job. It returns a channel that receives the exit code, and a function that
 // cancels the job. If announce is set, it prints a message when the job starts and finishes. onWatchSet may be nil.
-func (a App) startJob(ctx context.Context, out io.Writer, words []string, line token.Line, announce bool, onWatchSet func()) (status <-chan int, end func()) {
-	streams := Streams{In: NoInput, Out: out, Err: a.Err, Terminal: a.Terminal}
-	if a.Terminal {
+func startJob(ctx context.Context, a *cli.App, out io.Writer, words []string, line token.Line, announce bool, onWatchSet func()) (status <-chan int, end func()) {
+	streams := cli.Streams{In: cli.NoInput, Out: out, Err: a.IO.Err, Terminal: a.IO.Terminal}
+	if a.IO.Terminal {
 		streams.Err = out
 	}
-	job, shared := a.Nested(streams), a.Shell
-	job.Shell = &ShellState{
-		isBackgroundJob: true,
-		InShell:         true,
-		Script:          true,
-		Interactive:     a.atPrompt(),
-		Getenv:          shared.Getenv,
-		newRoot:         shared.newRoot,
-		Dir:             shared.Dir,
-		Ensemble:        shared.Ensemble,
-		pinnedEnsemble:  shared.pinnedEnsemble,
-		Demo:            shared.Demo,
-		Secrets:         shared.TypedSecrets(),
-		RunningLine:     shared.RunningLine,
-		OnWatchSet:      onWatchSet,
-	}
+	job := a.ForBackgroundJob(streams)
+	job.Shell.OnWatchSet = onWatchSet
+	shared := a.Shell
 
 	text := shell.Quote(words)
 	if spec.Has(line.Command, spec.ShellOnly) && target.HoldsSecret(text) {
-		text = CommandName(line.Command) + " …"
+		text = cli.CommandName(line.Command) + " …"
 	}
 
 	removed, end := context.WithCancel(context.Background())
 	ended := func() {}
-	if keys := a.watchesSetBy(line); keys != nil {
-		job.Out, ended = shared.Watches.UnlessMuted(out), shared.Watches.Add(keys, end)
+	if keys := watchesSetBy(a, line); keys != nil {
+		job.IO.Out, ended = shared.Watches.UnlessMuted(out), shared.Watches.Add(keys, end)
 	}
 
 	result := make(chan int, 1)
 	log := io.Discard
 	if announce {
-		log = job.Err
+		log = job.IO.Err
 	}
 
 	shared.Jobs.Start(ctx, text, log, func(ctx context.Context) int {
@@ -88,7 +73,7 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 
 // watchesSetBy returns the watches that a command line sets. It returns nil unless the command is a watch that
 // only prints changes.
-func (a *App) watchesSetBy(line token.Line) (keys []watches.Key) {
+func watchesSetBy(a *cli.App, line token.Line) (keys []watches.Key) {
 	if a.Shell.Watches == nil || !spec.Has(line.Command, spec.Watches) || line.HasDoubleDash() {
 		return nil
 	}
@@ -97,20 +82,20 @@ func (a *App) watchesSetBy(line token.Line) (keys []watches.Key) {
 		kind = watches.Recursive
 	}
 	for arg := range argumentsOf(line) {
-		keys = append(keys, watches.Key{Ensemble: a.Shell.Ensemble, Path: path.Clean(a.Path(arg)), Kind: kind})
+		keys = append(keys, watches.Key{Ensemble: a.Shell.Ensemble, Path: path.Clean(a.Shell.Path(arg)), Kind: kind})
 	}
 	return keys
 }
 
-// StartIfLasting runs a zkCli.sh command that sets a persistent watch (addWatch) as a background job, and
+// startIfLasting runs a zkCli.sh command that sets a persistent watch (addWatch) as a background job, and
 // returns once the watch is set. For any other command, started is false.
-func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []string) (status int, started bool) {
+func startIfLasting(ctx context.Context, a *cli.App, out func() io.Writer, words []string) (status int, started bool) {
 	// This cheap check usually avoids building another command tree.
 	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.SetsPersistentWatch) {
 		return 0, false
 	}
 
-	line, rewritten := a.tokenize(words)
+	line, rewritten := tokenize(a, words)
 	if !rewritten.Lasts {
 		return 0, false
 	}
@@ -119,7 +104,7 @@ func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []s
 	defer setReady()
 
 	// In a script, the implicit job is not announced.
-	result, end := a.startJob(ctx, out(), words, line, a.atPrompt(), setReady)
+	result, end := startJob(ctx, a, out(), words, line, a.Shell.AtPrompt(), setReady)
 	await := func(ctx context.Context, until <-chan struct{}) int {
 		select {
 		case <-until:
@@ -128,7 +113,7 @@ func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []s
 			return status
 		case <-ctx.Done():
 			end()
-			return a.Report(ctx, context.Cause(ctx))
+			return a.Reporter.Report(ctx, context.Cause(ctx))
 		}
 	}
 

@@ -1,4 +1,4 @@
-package cli
+package repl
 
 import (
 	"context"
@@ -8,7 +8,9 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
@@ -16,21 +18,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// tokenize parses words as [App.Run] would, without running the command.
-func (a App) tokenize(words []string) (token.Line, zkcompat.Rewritten) {
-	words = a.withoutProgramName(words)
+// tokenize parses words as [cli.App.Run] would, without running the command.
+func tokenize(a *cli.App, words []string) (token.Line, zkcompat.Rewritten) {
+	words = a.Shell.WithoutProgramName(words)
 	root := a.Command(words).Root()
 	rewritten, _ := zkcompat.Rewrite(root, words) // Run reports the error
 	return guess.Read(root, rewritten.Words), rewritten
-}
-
-// withoutProgramName strips a leading "zooctl" in a shell, so that commands can be pasted from a script or
-// the manual.
-func (a *App) withoutProgramName(words []string) []string {
-	if a.Shell.InShell && len(words) > 1 && words[0] == "zooctl" {
-		return words[1:]
-	}
-	return words
 }
 
 // argumentsOf yields the positional arguments of l with their kinds, excluding a child command after "--".
@@ -51,37 +44,40 @@ func argumentsOf(l token.Line) iter.Seq2[string, spec.Kind] {
 	}
 }
 
-// IsMissingPath reports whether word is a path argument of the command line words and no such znode or file
+// pathCheckTimeout limits how long the check of a typed path waits for the servers.
+const pathCheckTimeout = 2 * time.Second
+
+// isMissingPath reports whether word is a path argument of the command line words and no such znode or file
 // can be found.
-func IsMissingPath(ctx context.Context, a *App, words []string, word string) bool {
-	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
+func isMissingPath(ctx context.Context, a *cli.App, words []string, word string) bool {
+	ctx, cancel := context.WithTimeout(ctx, pathCheckTimeout)
 	defer cancel()
-	l, kind, found := a.findPathArgument(words, word)
-	return found && a.runExists(ctx, l, word, kind, io.Discard) != 0
+	l, kind, found := findPathArgument(a, words, word)
+	return found && runExists(ctx, a, l, word, kind, io.Discard) != 0
 }
 
-// DeletesMissingPath is like [IsMissingPath] for a script. It considers only commands that delete znodes, because
+// deletesMissingPath is like [isMissingPath] for a script. It considers only commands that delete znodes, because
 // other commands may use such a path on purpose. If the path cannot be checked, it prints the reason and returns a
-// [Reported] error.
-func DeletesMissingPath(ctx context.Context, a *App, words []string, word string) (bool, error) {
-	l, kind, found := a.findPathArgument(words, word)
+// [cli.Reported] error.
+func deletesMissingPath(ctx context.Context, a *cli.App, words []string, word string) (bool, error) {
+	l, kind, found := findPathArgument(a, words, word)
 	if !found || !deletesZnodes(l) {
 		return false, nil
 	}
 	var messages strings.Builder
-	status := a.runExists(ctx, l, word, kind, &messages)
+	status := runExists(ctx, a, l, word, kind, &messages)
 	if status == 0 || status == exit.No || status == exit.NotFound {
 		return status != 0, nil
 	}
-	fmt.Fprint(messageWriter{a.Err}, messages.String())
-	return false, Reported(status)
+	fmt.Fprint(a.IO.Messages(), messages.String())
+	return false, cli.Reported(status)
 }
 
 // findPathArgument returns the command in words that takes word as a path, and the kind of that argument.
-func (a *App) findPathArgument(words []string, word string) (token.Line, spec.Kind, bool) {
+func findPathArgument(a *cli.App, words []string, word string) (token.Line, spec.Kind, bool) {
 	const maxBefore = 8 // how far to look for a wrapped command, as in "repeat 3 1s rm /a"
 	for start := range min(len(words), maxBefore) {
-		l, _ := a.tokenize(words[start:])
+		l, _ := tokenize(a, words[start:])
 		for arg, kind := range argumentsOf(l) {
 			if arg == word && kind != spec.Word {
 				return l, kind, true
@@ -100,9 +96,9 @@ func deletesZnodes(l token.Line) bool {
 
 // runExists checks whether arg is an existing file, or a znode on the ensemble that l selects. It returns the exit
 // code of the exists command.
-func (a *App) runExists(ctx context.Context, l token.Line, arg string, kind spec.Kind, stderr io.Writer) int {
+func runExists(ctx context.Context, a *cli.App, l token.Line, arg string, kind spec.Kind, stderr io.Writer) int {
 	if file, marked := strings.CutPrefix(arg, "@"); !kind.IsZnode() && (marked || kind != spec.Location) {
-		if _, err := os.Lstat(a.LocalPath(file)); err == nil {
+		if _, err := os.Lstat(a.Shell.LocalPath(file)); err == nil {
 			return 0
 		}
 		if kind == spec.File {
@@ -112,6 +108,6 @@ func (a *App) runExists(ctx context.Context, l token.Line, arg string, kind spec
 
 	global := token.LookupIn(l.Command.Root().PersistentFlags())
 	flags := slices.DeleteFunc(slices.Clone(l.Tokens), func(t token.Token) bool { return t.Kind != token.Flag || global(t.Name) == nil })
-	probe := a.Nested(Streams{In: NoInput, Out: io.Discard, Err: stderr})
+	probe := a.Nested(cli.Streams{In: cli.NoInput, Out: io.Discard, Err: stderr})
 	return probe.Run(ctx, slices.Concat([]string{"exists"}, token.Join(flags), []string{"--", arg}))
 }
