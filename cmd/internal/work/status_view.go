@@ -34,9 +34,9 @@ func statusView(a *cli.App, root string, r *status.Report) render.View {
 		value.Unread = append(value.Unread, unreadableZnodeJSON{e.Path, e.Err.Error()})
 	}
 
-	stored := recipeFormatter{now: r.Time, terminal: a.Terminal || a.Output == "table", wide: a.Output == "wide"}
+	stored := recipeFormatter{now: r.Time, terminal: a.IO.Terminal || a.IO.Output == "table", wide: a.IO.Output == "wide"}
 	shown := stored
-	shown.decodesNames = a.Terminal && a.Output == "text"
+	shown.decodesNames = a.IO.Terminal && a.IO.Output == "text"
 	isDecoded := func(j status.Recipe) bool { return shown.details(j) != stored.details(j) }
 
 	table := render.Table[status.Recipe]{Rows: render.Rows(r.Jobs), Columns: shown.columns()}
