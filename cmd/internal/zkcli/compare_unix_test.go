@@ -50,7 +50,7 @@ func TestZkCliEmulationAndNativeShellProduceSameZnodes(t *testing.T) {
 	if jars != "" {
 		all, _ := filepath.Glob(filepath.Join(jars, "*.jar"))
 		all = slices.DeleteFunc(all, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") }) // omit JLine, which makes zkCli.sh print a prompt
-		path := strings.Join(append(all, "../../../scripts/e2e/peers/zkcli"), ":")                                        // the added directory holds a quiet logging configuration
+		path := strings.Join(append(all, "../../../scripts/e2e/peers/zkcli"), ":")                                     // the added directory holds a quiet logging configuration
 		java := exec.Command("java", "-cp", path, "org.apache.zookeeper.ZooKeeperMain", "-server", f.address)
 		programs = slices.Insert(programs, 0, program{name: "zkCli.sh", cmd: java, original: true})
 	}
