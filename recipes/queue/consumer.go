@@ -22,7 +22,7 @@ import (
 // describes the order in which it takes the items.
 type Consumer struct {
 	q            *Queue
-	picker       picker    // has the cached list
+	picker       picker    // has the cached list, and decides when to reread it
 	listing      listing   // the source of the list
 	requestedAt  time.Time // when the list was last requested
 	nextDue      time.Time // when the first delay ends; zero if there is none
@@ -40,14 +40,12 @@ type Consumer struct {
 	idle          idleWaiter
 }
 
-const (
-	maxLostLists = 2 // consecutive lists without a successful claim after which a consumer may be surplus
-	shortList    = 8 // a list with more unclaimed entries is a backlog, which needs every consumer
-)
+// maxLostLists is the number of consecutive lists without a successful claim after which a consumer may be surplus.
+const maxLostLists = 2
 
 // NewConsumer returns a consumer of the queue. It sends no request.
 func (q *Queue) NewConsumer() *Consumer {
-	return &Consumer{q: q, picker: picker{bucketCount: 1}, idle: idleWaiter{q: q}}
+	return &Consumer{q: q, picker: newPicker(), idle: idleWaiter{q: q}}
 }
 
 // TryNext claims the next item. It fails with ErrEmpty if there is none.
@@ -67,49 +65,57 @@ func firstItem(items []*Item, err error) (*Item, error) {
 // another client. Otherwise the caller must be about to wait, and ErrEmpty can also mean that other consumers
 // keep up with the pushes.
 func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item, error) {
-	if c.keepsOrder() { // the jobs may have become longer
-		c.picker.leaveBuckets()
-	}
+	c.picker.begin(c.wantsTickets())
 
-	var previous ops.Stat // of the entries' parent, in the list before the cached one
-	listsRead := 0
+	s := search{sync: sync, limit: limit}
 	for {
-		// With slow servers, even a list that was just read is too old after a collision. Rereading it would only
-		// repeat the collision.
-		hasRecentList := listsRead > 0 || c.picker.isUsable()
-		if c.picker.needsTickets && hasRecentList && c.keepsOrder() {
+		var items []*Item
+		var err error
+		switch next := c.picker.next(limit, c.wantsTickets(), s.listsRead > 0); next.kind {
+		case claimNames:
+			items, err = c.claimEach(ctx, next.names)
+		case drawTickets:
 			// The first entry went to the winner of the collision, which drew no ticket.
-			front := c.listing.claimsStat.Version
-			if items, err := c.claimByTicket(ctx, limit, front, nil); len(items) > 0 || err != nil {
-				return items, err
-			}
+			items, err = c.claimByTicket(ctx, next.tickets, c.listing.claimsStat.Version, nil)
+		case rereadList:
+			items, err = c.claimFromNewList(ctx, &s)
 		}
 
-		names := c.picker.pick(limit)
-		if len(names) == 0 {
-			if !sync && listsRead >= maxLostLists && c.isSurplus(previous) {
-				c.picker.invalidate()
-				return nil, ErrEmpty
-			}
-			if listsRead > 0 {
-				if err := c.awaitLastReserved(ctx); err != nil {
-					return nil, err
-				}
-			}
-
-			previous = c.listing.entriesStat
-			listsRead++
-
-			var err error
-			if names, err = c.pickFromNewList(ctx, sync, limit); err != nil {
-				return nil, err
-			}
-		}
-
-		if items, err := c.claimEach(ctx, names); len(items) > 0 || err != nil {
+		if len(items) > 0 || err != nil {
 			return items, err
 		}
 	}
+}
+
+// search is the state of one call to tryClaim.
+type search struct {
+	sync      bool
+	limit     int
+	listsRead int
+	previous  ops.Stat // of the entries' parent, in the list before the cached one
+}
+
+// claimFromNewList rereads the list and claims its first entries. It fails with ErrEmpty if there are none, or if the
+// consumer should wait in line instead.
+func (c *Consumer) claimFromNewList(ctx context.Context, s *search) ([]*Item, error) {
+	if !s.sync && s.listsRead >= maxLostLists && c.isSurplus(s.previous) {
+		c.picker.recordPause()
+		return nil, ErrEmpty
+	}
+	if s.listsRead > 0 {
+		if err := c.awaitLastReserved(ctx); err != nil {
+			return nil, err
+		}
+	}
+
+	s.previous = c.listing.entriesStat
+	s.listsRead++
+
+	names, err := c.pickFromNewList(ctx, s.sync, s.limit)
+	if err != nil {
+		return nil, err
+	}
+	return c.claimEach(ctx, names)
 }
 
 // pickFromNewList rereads the list and picks up to limit entries, or fails with ErrEmpty. If sync is set, an empty list
@@ -153,7 +159,7 @@ func (c *Consumer) awaitLastReserved(ctx context.Context) error {
 // queue empty, and would all race for each item. previous is the entries' Stat in the list before the cached one.
 func (c *Consumer) isSurplus(previous ops.Stat) bool {
 	canJoinLine := c.idle.node == "" && c.recheckDelay == 0
-	return canJoinLine && len(c.picker.entries) <= shortList && pushedBetween(previous, c.listing.entriesStat)
+	return canJoinLine && !c.picker.hasBacklog() && pushedBetween(previous, c.listing.entriesStat)
 }
 
 // claimEach claims entries in one round trip and returns the usable items, in order. Each claim is a separate
@@ -207,15 +213,8 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		}
 	}
 
-	if collided.Load() {
-		c.picker.recordCollision(c.keepsOrder())
-	}
-	if len(items) > 0 {
-		c.picker.recordClaim()
-	}
-	if replaced.Load() { // an entry may have been split into new entries
-		c.picker.invalidate()
-	}
+	result := claimResult{gotItem: len(items) > 0, collided: collided.Load(), replaced: replaced.Load()}
+	c.picker.recordClaims(result, c.wantsTickets())
 	return items, err
 }
 
@@ -229,13 +228,21 @@ func (c *Consumer) refreshAndFilter(ctx context.Context) error {
 	if err := c.refresh(ctx); err != nil || c.entriesToSkip == nil {
 		return err
 	}
-	skipped, recheck, err := c.entriesToSkip(ctx, c.picker.entries)
-	if len(skipped) > 0 {
-		c.picker.remove(skipped)
-		c.recheckDelay = max(minRecheckDelay, recheck) + 9*time.Since(began)
-	}
+
+	var err error
+	c.picker.filter(func(list []entry) (skipped map[string]bool) {
+		var recheck time.Duration
+		skipped, recheck, err = c.entriesToSkip(ctx, list)
+		if len(skipped) > 0 {
+			c.recheckDelay = max(minRecheckDelay, recheck) + 9*time.Since(began)
+		}
+		return skipped
+	})
 	return err
 }
+
+// pause is called when the consumer's worker stops claiming for a while.
+func (c *Consumer) pause() { c.picker.recordPause() }
 
 // waitForItems returns when there may be an item to take.
 func (c *Consumer) waitForItems(ctx context.Context) error {

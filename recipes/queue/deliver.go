@@ -61,7 +61,7 @@ func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
 		err = errors.Join(err, openErr, c.q.endBatch(ctx, batch, n))
 		if n < len(batch) {
-			c.picker.invalidate() // so that the released items are delivered next
+			c.picker.recordRelease()
 		}
 		delivered += n
 		if err != nil || delivered == limit {
@@ -125,10 +125,7 @@ func (c *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error)
 func (c *Consumer) claimFromList(ctx context.Context, size int) (batch []*Item, openErr error) {
 	claimed, err := c.q.claimAll(ctx, c.picker.pick(size))
 	if err != nil {
-		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
-		// reread the list to take them in order. A persistent error will surface on the next claim.
-		c.picker.recordCollision(c.keepsOrder())
-		c.picker.invalidate()
+		c.picker.recordFailedBatch(c.wantsTickets()) // a persistent error will surface on the next claim
 	}
 
 	for _, i := range claimed {
@@ -136,7 +133,7 @@ func (c *Consumer) claimFromList(ctx context.Context, size int) (batch []*Item, 
 		if ok {
 			batch = append(batch, i)
 		} else {
-			c.picker.invalidate() // the entry may have been split into new entries
+			c.picker.recordClaims(claimResult{replaced: true}, c.wantsTickets())
 		}
 		openErr = errors.Join(openErr, err)
 	}

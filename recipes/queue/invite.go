@@ -178,14 +178,12 @@ func (c *Consumer) claimInvited(ctx context.Context, limit int) ([]*Item, error)
 	if err := c.refreshAndFilter(ctx); err != nil {
 		return nil, err
 	}
-	if len(c.picker.entries) == 0 || !c.mayDrawTickets() {
+
+	count := c.picker.ticketsFor(limit)
+	if count == 0 || !c.mayDrawTickets() {
 		return nil, nil
 	}
 
 	front := c.idle.invitation.offset + c.listing.claimsMade()
-	items, err := c.claimByTicket(ctx, limit, front, c.idle.invitation)
-
-	// The other invited consumers are about to claim the front of this list, so it must not be used again.
-	c.picker.invalidate()
-	return items, err
+	return c.claimByTicket(ctx, count, front, c.idle.invitation)
 }

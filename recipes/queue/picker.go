@@ -17,11 +17,14 @@ const (
 	// maxLostTickets is the number of consecutive tickets without an item after which buckets are used instead.
 	maxLostTickets = 3
 
+	shortList = 8 // a list with more unclaimed entries is a backlog, which needs every consumer
+
 	maxBuckets          = 256
 	bucketDecayInterval = time.Second // collision-free time after which the number of buckets is halved
 )
 
-// picker chooses the entries that a consumer tries to claim, from a cached list. It sends no requests.
+// picker decides what a consumer does next: claim entries from a cached list, draw tickets, or reread the list. The
+// consumer carries out the action and records the result. A picker sends no requests.
 //
 // The first choice is the front of the list. If another consumer has claimed that entry (a collision), all consumers
 // probably want the same entries, and must spread out. There are two ways to do that:
@@ -53,6 +56,52 @@ type picker struct {
 	collidedAt  time.Time // time of the last collision, or of the last halving of bucketCount
 }
 
+func newPicker() picker { return picker{bucketCount: 1} }
+
+// action is a consumer's next step.
+type action struct {
+	kind    actionKind
+	names   []string // the entries to claim, for claimNames
+	tickets int      // the number of tickets to draw, for drawTickets
+}
+
+type actionKind int
+
+const (
+	rereadList actionKind = iota
+	claimNames
+	drawTickets
+)
+
+// begin starts a search for items. wantsTickets is the result of [Consumer.wantsTickets], here and below.
+func (p *picker) begin(wantsTickets bool) {
+	if p.keepsOrder(wantsTickets) { // the jobs may have become longer
+		p.leaveBuckets()
+	}
+}
+
+// next returns the next action in a search for up to limit items. hasReread reports whether this search has read the
+// list.
+func (p *picker) next(limit int, wantsTickets, hasReread bool) action {
+	// With slow servers, even a list that was just read is too old after a collision. Rereading it would only
+	// repeat the collision.
+	hasRecentList := hasReread || p.isUsable()
+	if p.needsTickets && hasRecentList && p.keepsOrder(wantsTickets) {
+		return action{kind: drawTickets, tickets: p.ticketsFor(limit)}
+	}
+
+	if names := p.pick(limit); len(names) > 0 {
+		return action{kind: claimNames, names: names}
+	}
+	return action{kind: rereadList}
+}
+
+// keepsOrder reports whether collisions are resolved with tickets rather than buckets.
+func (p *picker) keepsOrder(wantsTickets bool) bool { return wantsTickets && !p.isOutrun() }
+
+// ticketsFor returns the number of tickets to draw for up to limit items.
+func (p *picker) ticketsFor(limit int) int { return min(limit, len(p.entries)) }
+
 // reset starts a new, empty list. The buckets stay.
 func (p *picker) reset() {
 	p.entries = p.entries[:0]
@@ -66,12 +115,17 @@ func (p *picker) reset() {
 // add appends an entry to the list.
 func (p *picker) add(e entry) { p.entries = append(p.entries, e) }
 
-// remove deletes the named entries from a list from which nothing has been picked.
-func (p *picker) remove(names map[string]bool) {
-	p.entries = slices.DeleteFunc(p.entries, func(e entry) bool { return names[e.name] })
+// filter passes a list from which nothing has been picked to skip, and deletes the entries that skip names.
+func (p *picker) filter(skip func([]entry) map[string]bool) {
+	if names := skip(p.entries); len(names) > 0 {
+		p.entries = slices.DeleteFunc(p.entries, func(e entry) bool { return names[e.name] })
+	}
 }
 
-// invalidate makes the consumer reread the list before its next claim.
+// hasBacklog reports whether the list was long when it was read.
+func (p *picker) hasBacklog() bool { return len(p.entries) > shortList }
+
+// invalidate makes the consumer reread the list before its next claim. Only the picker's own methods call it.
 func (p *picker) invalidate() { p.readAt = time.Time{} }
 
 // isUsable reports whether the list is recent enough to claim from.
@@ -93,7 +147,7 @@ func (p *picker) remaining() (n int) {
 // pick returns the names of up to limit entries. It returns none if the list is exhausted or stale.
 func (p *picker) pick(limit int) (names []string) {
 	for len(names) < limit {
-		name, ok := p.next()
+		name, ok := p.pickOne()
 		if !ok {
 			break
 		}
@@ -102,8 +156,8 @@ func (p *picker) pick(limit int) (names []string) {
 	return names
 }
 
-// next picks one entry.
-func (p *picker) next() (name string, ok bool) {
+// pickOne picks one entry.
+func (p *picker) pickOne() (name string, ok bool) {
 	if !p.isUsable() {
 		return "", false
 	}
@@ -155,23 +209,80 @@ func (p *picker) take(i int) string {
 	return name
 }
 
-// recordClaim notes a successful claim.
-func (p *picker) recordClaim() {
-	p.collisions = 0
-	p.lostTickets = 0
+// claimResult describes the claims that a consumer has sent together.
+type claimResult struct {
+	gotItem  bool // a claim has yielded an item
+	collided bool // another consumer had claimed an entry
+	replaced bool // an entry was split into new entries, or became a dead letter
 }
 
-// recordLostTicket notes a draw that has yielded no item.
-func (p *picker) recordLostTicket() { p.lostTickets++ }
+// recordClaims notes the result of claims.
+func (p *picker) recordClaims(r claimResult, wantsTickets bool) {
+	if r.collided {
+		p.spreadOut(wantsTickets)
+	}
+	if r.gotItem {
+		p.collisions = 0
+		p.lostTickets = 0
+	}
+	if r.replaced {
+		p.invalidate()
+	}
+}
+
+// recordFailedBatch notes the failure of a transaction with several claims. Another consumer has probably claimed one
+// of the entries. The rest are still in the queue, so the list is reread to take them in order.
+func (p *picker) recordFailedBatch(wantsTickets bool) {
+	p.spreadOut(wantsTickets)
+	p.invalidate()
+}
+
+// drawResult describes a draw of tickets, and the claims that followed.
+type drawResult struct {
+	tickets int  // 0 if the draw has failed or came too late
+	items   int  // number of items that the tickets have yielded
+	invited bool // the consumer has followed an invitation
+
+	lead    int // by how many entries the first ticket is ahead of the claims made since the list was read
+	running int // number of claims that existed at the draw
+}
+
+// recordDraw notes the result of a draw.
+//
+// If a ticket yields no item, the next claim rereads the list and tries its first entry. That fills the gap which the
+// unused ticket has left in the lists of the other consumers.
+func (p *picker) recordDraw(r drawResult) {
+	if r.tickets > 0 && r.items == 0 {
+		p.lostTickets++
+	}
+
+	leftGap := r.tickets == 0 || r.items < r.tickets
+
+	// Each unused ticket also moves this consumer ahead of the front. That adds up in a long list, which is kept longer.
+	isFarAhead := r.lead > r.running/2
+
+	// After an invitation, the other invited consumers are about to claim the front of this list.
+	if leftGap || isFarAhead || r.invited {
+		p.needsTickets = false
+		p.invalidate()
+	}
+}
+
+// recordRelease notes that the consumer has given back items, which it should deliver next.
+func (p *picker) recordRelease() { p.invalidate() }
+
+// recordPause notes that the consumer stops claiming for a while. By then, the list may lack entries that are still
+// available, or have entries that the consumer should skip.
+func (p *picker) recordPause() { p.invalidate() }
 
 // isOutrun reports whether other consumers keep taking the entries of this consumer's tickets.
 func (p *picker) isOutrun() bool { return p.lostTickets >= maxLostTickets }
 
-// recordCollision notes a lost race for an entry. The consumer either turns to tickets, or increases the number of
+// spreadOut reacts to a lost race for an entry. The consumer either turns to tickets, or increases the number of
 // buckets and chooses a new one.
-func (p *picker) recordCollision(useTickets bool) {
+func (p *picker) spreadOut(wantsTickets bool) {
 	p.collisions++
-	if useTickets {
+	if p.keepsOrder(wantsTickets) {
 		p.needsTickets = p.cursor+1 < len(p.entries) // otherwise there is nothing to divide
 		return
 	}

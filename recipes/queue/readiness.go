@@ -96,7 +96,7 @@ func (w *worker) nextItems(ctx context.Context, capacity func() int) ([]*Item, e
 		}
 
 		// The interrupted call may have left the cached list without entries that are still available.
-		w.consumer.picker.invalidate()
+		w.consumer.pause()
 
 		// Some claims of a batch may have succeeded. processItem releases them, unless the check has passed again.
 		if len(items) > 0 {
@@ -163,7 +163,7 @@ func (c *Consumer) checkDrained(ctx context.Context) error {
 		return err
 	}
 
-	c.picker.invalidate() // entriesToSkip has not filtered this list, so no claim may use it
+	c.pause() // entriesToSkip has not filtered this list, so no claim may use it
 	if len(c.listing.entries) > 0 {
 		return nil
 	}

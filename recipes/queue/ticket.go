@@ -83,23 +83,19 @@ func (c *Consumer) mayDrawTickets() bool {
 	return c.listing.claimsStat.DataLength == 0 && !c.q.tickets.isDenied()
 }
 
-// keepsOrder reports whether this consumer resolves collisions with tickets rather than buckets.
-func (c *Consumer) keepsOrder() bool {
-	return c.mayDrawTickets() && c.q.tickets.hasLongJobs() && !c.picker.isOutrun()
+// wantsTickets reports whether this consumer may draw tickets, and its jobs are worth them.
+func (c *Consumer) wantsTickets() bool {
+	return c.mayDrawTickets() && c.q.tickets.hasLongJobs()
 }
 
 // ticketOp returns the operation that draws one ticket.
 func (q *Queue) ticketOp() wire.MultiOp { return ops.SetOp(q.claimsDir, nil, ops.Any) }
 
-// claimByTicket draws up to limit tickets and claims their entries. front is the ticket for the first entry in the
+// claimByTicket draws count tickets and claims their entries. front is the ticket for the first entry in the
 // cached list, and invited is nil after a collision.
-//
-// If a ticket yields no item, the next claim rereads the list and tries its first entry. That fills the gap which the
-// unused ticket has left in the lists of the other consumers.
-func (c *Consumer) claimByTicket(ctx context.Context, limit int, front int32, invited *invitation) ([]*Item, error) {
+func (c *Consumer) claimByTicket(ctx context.Context, count int, front int32, invited *invitation) ([]*Item, error) {
 	// This write is tracked separately, because an unanswered ticket leaves no doubt about any item.
 	drawing := session.TrackWrites(session.WithoutFence(ctx))
-	count := min(limit, len(c.picker.entries))
 	began := time.Now()
 	results, err := c.q.conn.Multi(drawing, slices.Repeat([]wire.MultiOp{c.q.ticketOp()}, count))
 	c.q.tickets.recordWrite(err)
@@ -107,22 +103,21 @@ func (c *Consumer) claimByTicket(ctx context.Context, limit int, front int32, in
 	// The consumer can do without a ticket. If the error persists, rereading the list reports it.
 	hasTickets := err == nil && !invited.isLate(time.UnixMilli(results[0].Stat.Mtime), time.Since(began))
 	if !hasTickets {
-		c.picker.invalidate()
+		c.picker.recordDraw(drawResult{})
 		return nil, nil
 	}
 
 	drawn := results[0].Stat
 	first := int(drawn.Version - front)
 	items, err := c.claimEach(ctx, c.picker.pickByTicket(first, count))
-	if len(items) == 0 {
-		c.picker.recordLostTicket()
-	}
 
-	// Each unused ticket also moves this consumer ahead of the front. That adds up in a long list, which is kept longer.
 	claimsSince := claimsMade(drawn.Cversion, drawn.NumChildren) - c.listing.claimsMade()
-	isFarAhead := first-int(claimsSince) > int(drawn.NumChildren)/2
-	if len(items) < count || isFarAhead {
-		c.picker.invalidate()
-	}
+	c.picker.recordDraw(drawResult{
+		tickets: count,
+		items:   len(items),
+		invited: invited != nil,
+		lead:    first - int(claimsSince),
+		running: int(drawn.NumChildren),
+	})
 	return items, err
 }

@@ -51,8 +51,8 @@
 
 - promise: Surplus queue workers stop racing for a stream of items.
   file: recipes/queue/consumer.go
-  old: listsRead >= maxLostLists && c.isSurplus(previous)
-  new: false && c.isSurplus(previous)
+  old: s.listsRead >= maxLostLists && c.isSurplus(s.previous)
+  new: false && c.isSurplus(s.previous)
   package: ./recipes/internal/simtest
   test: TestSurplusWorkersStopRacingForAStream
 

@@ -2,8 +2,8 @@
 
 - promise: Workers that collide keep the order of long jobs.
   file: recipes/queue/picker.go
-  old: if useTickets {
-  new: if false {
+  old: "p.collisions++\n\tif p.keepsOrder(wantsTickets) {"
+  new: "p.collisions++\n\tif false {"
   package: ./recipes/internal/simtest
   test: TestBusyWorkersKeepTheOrderOfABacklog
 
@@ -43,8 +43,8 @@
   test: TestWorkersThatMayNotDrawTicketsSpreadOut
 
 - promise: A faster worker does not starve a distant one.
-  file: recipes/queue/ticket.go
-  old: ' && !c.picker.isOutrun()'
+  file: recipes/queue/picker.go
+  old: ' && !p.isOutrun()'
   new: ''
   package: ./recipes/internal/simtest
   test: TestDistantWorkerGetsItemsBesideAFastOne

@@ -38,7 +38,7 @@
 - promise: A paused queue worker exits only when no work remains.
   file: recipes/queue/readiness.go
   old: 'if len(c.listing.entries) > 0 {'
-  new: 'if len(c.picker.entries) > 0 {'
+  new: 'if c.picker.remaining() > 0 {'
   package: ./recipes/internal/simtest
   test: TestPausedWorkerExitsOnlyWhenNoWorkRemains/queue
 
