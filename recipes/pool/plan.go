@@ -8,7 +8,7 @@ import (
 
 // freeCapacity returns how many more tasks may be assigned to the worker; the result may be negative. A
 // healthy worker is assigned up to two tasks per slot, plus one, so that it can start the next task without
-// waiting for the dispatcher. A failing worker (see job.Health) gets one task at a time.
+// waiting for the dispatcher. A failing worker (see job.Standing) gets one task at a time.
 func (s *workerState) freeCapacity() int {
 	switch {
 	case !s.takesTasks(), s.profile.Failing && time.Now().Before(s.backoffUntil):

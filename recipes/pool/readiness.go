@@ -56,7 +56,7 @@ func (w *worker) publishReadiness(ctx context.Context) {
 	for {
 		err := w.updateProfile(ctx, w.name, func(p *workerProfile) {
 			p.Slots = w.usableSlots()
-			p.Failing = w.isFailing(w.health.Standing())
+			p.Failing = w.isFailing(w.standing.Trust())
 		})
 		if err == nil {
 			return
@@ -94,7 +94,7 @@ func (w *worker) usableSlots() int {
 }
 
 // isFailing returns workerProfile.Failing for the given standing.
-func (w *worker) isFailing(s job.Standing) bool { return s == job.Failing || w.readiness.IsFailing() }
+func (w *worker) isFailing(s job.Trust) bool { return s == job.Failing || w.readiness.IsFailing() }
 
 // setPaused sets whether next withholds the pending tasks.
 func (s *assignmentSet) setPaused(paused bool) {

@@ -288,7 +288,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 		return last
 	}
 
-	w.health.Record(j.Task, verdict)
+	w.standing.Record(j.Task, verdict)
 	switch verdict {
 	case job.Done:
 		last.setResult(end, e.Output, func(end resultHeader, output []byte) []wire.MultiOp {
@@ -302,7 +302,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	}
 
 	if verdict == job.BadInput || o.Failed >= o.Tries {
-		w.health.Forget(j.Task)
+		w.standing.Forget(j.Task)
 		last.setResult(end, e.Output, func(end resultHeader, output []byte) []wire.MultiOp {
 			return w.markDeadOps(&taskEntry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, output)
 		})

@@ -115,7 +115,7 @@ type worker struct {
 	assignments assignmentSet
 	slots       job.Slots
 
-	health    *job.Health
+	standing  *job.Standing
 	readiness probe.Readiness
 
 	// beginDrain makes the worker stop taking tasks. Work returns the cause, which may be nil, after the running tasks
@@ -141,7 +141,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	}
 
 	for {
-		w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
+		w := &worker{pool: newPool(c, path), WorkerOptions: opts, standing: job.NewStanding()}
 		if err := w.run(ctx); !errors.Is(err, job.ErrNoProcesses) {
 			return err
 		}
@@ -193,7 +193,7 @@ func (w *worker) run(ctx context.Context) error {
 		w.assignments.close()
 	})
 	helpers.Go(func() { w.watchLocalDrain(work, active.Done()) })
-	helpers.Go(func() { w.health.Monitor(work, w.finalStates, w.publishStanding, w.notify) })
+	helpers.Go(func() { w.standing.Monitor(work, w.finalStates, w.publishStanding, w.notify) })
 	if opts.UntilEmpty {
 		helpers.Go(func() { beginDrain(w.awaitEmpty(work)) })
 	}

@@ -24,7 +24,7 @@ func turnCount(stat ops.Stat) int { return claimCount(stat) + int(stat.Aversion)
 
 // decline reports whether this worker must leave an entry unclaimed, and passes its turn if so.
 func (w *worker) decline(ctx context.Context, name string) bool {
-	standing, path := w.health.Standing(), w.q.entryPath(name)
+	standing, path := w.standing.Trust(), w.q.entryPath(name)
 	if standing == job.Trusted || w.Tries == 1 { // the fleet does not matter, so save the reads
 		return false
 	}

@@ -27,7 +27,7 @@ func newDecliningFleet(t *testing.T, conn *ops.Conn) (workers [3]*worker, item *
 	t.Helper()
 	ctx, q := t.Context(), must.Get(Open(conn, Place{Path: "/q"}))(t)
 	for i := range workers {
-		w := &worker{q: q, WorkOptions: WorkOptions{Tries: 4}, health: job.NewHealth()}
+		w := &worker{q: q, WorkOptions: WorkOptions{Tries: 4}, standing: job.NewStanding()}
 		w.node, workers[i] = must.Get(q.register(ctx, recipelayout.QueueWorkers, ""))(t), w
 		if i > 0 {
 			makeSuspect(t, w)
@@ -43,9 +43,9 @@ func newDecliningFleet(t *testing.T, conn *ops.Conn) (workers [3]*worker, item *
 
 func makeSuspect(t *testing.T, w *worker) {
 	t.Helper()
-	w.health.Record("good", job.Done)
+	w.standing.Record("good", job.Done)
 	for _, id := range []string{"a", "b", "c"} {
-		w.health.Record(id, job.Failed)
+		w.standing.Record(id, job.Failed)
 	}
 	require.NoError(t, w.publishStanding(t.Context(), job.Suspect, false), "publishStanding")
 }
@@ -76,8 +76,8 @@ func TestWorkerPassesItsTurnOnceItIsNoLongerFailing(t *testing.T) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	workers[1].health.Monitor(ctx, doneElsewhere, func(context.Context, job.Standing) error { stop(); return nil }, t.Logf)
-	require.Equal(t, job.Failing, workers[1].health.Standing(), "standing")
+	workers[1].standing.Monitor(ctx, doneElsewhere, func(context.Context, job.Trust) error { stop(); return nil }, t.Logf)
+	require.Equal(t, job.Failing, workers[1].standing.Trust(), "standing")
 	require.True(t, workers[1].decline(t.Context(), item.Name), "a failing worker must decline the last attempt")
 
 	makeSuspect(t, workers[1])

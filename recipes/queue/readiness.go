@@ -73,7 +73,7 @@ func (w *worker) runChecks(ctx context.Context) {
 		wasFailing := w.readiness.IsFailing()
 		w.readiness.Record(result, w.notify, w.warn)
 		if w.readiness.IsFailing() != wasFailing {
-			w.health.Republish()
+			w.standing.Republish()
 		}
 	})
 }

@@ -138,7 +138,7 @@ func (q *Queue) hasNoEntries(ctx context.Context) bool {
 
 // runWorker registers a worker, processes items, and unregisters the worker.
 func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions) error {
-	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth(), output: job.NewOutput(cmd, o.Streams)}
+	w := &worker{q: q, cmd: cmd, WorkOptions: o, standing: job.NewStanding(), output: job.NewOutput(cmd, o.Streams)}
 	w.consumer = q.NewConsumer()
 	w.gate = newGate()
 	w.sharesSession = !q.ownsSession && !session.IsOwnedByProgram(ctx)
@@ -215,7 +215,7 @@ type worker struct {
 	gate      *gate
 	readiness probe.Readiness
 
-	health       *job.Health
+	standing     *job.Standing
 	failures     failureLog
 	backoffCount int // number of backoffs in a row
 
@@ -252,7 +252,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 	if w.Halt {
 		w.wg.Go(func() { stop(w.awaitHalt(claimCtx)) }) // exits when claimCtx is done
 	}
-	w.wg.Go(func() { w.monitorHealth(claimCtx) }) // exits when claimCtx is done
+	w.wg.Go(func() { w.monitorStanding(claimCtx) }) // exits when claimCtx is done
 	if w.Health != nil {
 		w.wg.Go(func() { w.runChecks(claimCtx) }) // exits when claimCtx is done
 	}
@@ -268,7 +268,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 	running := make(chan struct{}, w.Jobs)
 	freeSlots := func() int {
 		// A worker that backs off before each item claims only one at a time.
-		if s := w.health.Standing(); s == job.Failing || (s == job.Suspect && w.backoffCount > 0) {
+		if s := w.standing.Trust(); s == job.Failing || (s == job.Suspect && w.backoffCount > 0) {
 			return 1
 		}
 		return min(1+w.Jobs-len(running), maxClaimsAtOnce)
@@ -423,7 +423,7 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 	} else {
 		w.quickFailures.Store(0)
 	}
-	w.health.Record(i.Name, r.Verdict)
+	w.standing.Record(i.Name, r.Verdict)
 
 	switch r.Verdict {
 	case job.Done:
@@ -469,7 +469,7 @@ func (w *worker) handleFailure(i *Item, why string) error {
 }
 
 func (w *worker) deadLetter(i *Item, why, lastWorker string) error {
-	w.health.Forget(i.Name)
+	w.standing.Forget(i.Name)
 	w.warn("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.bury(ctx, why, lastWorker) })
 }

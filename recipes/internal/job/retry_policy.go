@@ -9,12 +9,13 @@ import "time"
 // By default, the retries of an item rotate among the workers, even if the next worker is busy. The item may be
 // able to succeed on only one host. A queue and a pool each track whose turn it is in their own way.
 
-// Standing says how likely a worker is to be broken. Workers publish it to their peers.
-type Standing int
+// Trust is the level of a worker's [Standing]. It says how likely the worker is to be broken. Workers publish it to
+// their peers.
+type Trust int
 
 const (
 	// Trusted is the standing of a new worker, and of a worker whose command has just succeeded.
-	Trusted Standing = iota
+	Trusted Trust = iota
 	// Suspect means that several items in a row have failed. The items may be at fault, so the user is not told.
 	Suspect
 	// Failing means that several of those items have then succeeded elsewhere, so the worker is at fault.
@@ -25,9 +26,9 @@ const (
 // common on healthy workers.
 const evidenceThreshold = 3
 
-// standingOf judges a worker by the number of different items that have failed on it since its last success, and
+// trustFor judges a worker by the number of different items that have failed on it since its last success, and
 // the number of those that have succeeded elsewhere.
-func standingOf(failed, doneElsewhere int) Standing {
+func trustFor(failed, doneElsewhere int) Trust {
 	switch {
 	case doneElsewhere >= evidenceThreshold:
 		return Failing
@@ -49,14 +50,14 @@ func (f Fleet) size() int { return f.Healthy() + f[Failing] }
 // Tries describes an item's next attempt by the number of failed attempts and their limit.
 type Tries struct{ Failed, Limit int }
 
-// IsLast reports whether the item dies if the attempt fails. Such an item must be passed to [Health.Forget] when
+// IsLast reports whether the item dies if the attempt fails. Such an item must be passed to [Standing.Forget] when
 // it dies, because it cannot succeed elsewhere.
 func (t Tries) IsLast() bool { return t.Failed+1 >= t.Limit }
 
 // MayRunOutOfTurn reports whether a worker may retry an item without waiting for the rotation. Most failures are
 // transient, and a large worker would otherwise hand all its retries to a small one. Only the first retry is
 // exempt, and only if an attempt remains for every other worker.
-func (s Standing) MayRunOutOfTurn(t Tries, f Fleet) bool {
+func (s Trust) MayRunOutOfTurn(t Tries, f Fleet) bool {
 	return s == Trusted && t.Failed == 1 && f.size() < t.Limit
 }
 
@@ -65,7 +66,7 @@ func (s Standing) MayRunOutOfTurn(t Tries, f Fleet) bool {
 // Several broken workers can use up all attempts before any of them is known to be failing, so suspicion is
 // enough. That is unnecessary between two workers, because the rotation reaches both. A suspect worker also runs
 // an item's only attempt, or it could never regain trust.
-func (s Standing) MustDecline(t Tries, f Fleet) bool {
+func (s Trust) MustDecline(t Tries, f Fleet) bool {
 	switch s {
 	case Failing:
 		return t.IsLast() && f.Healthy() > 0
@@ -77,7 +78,7 @@ func (s Standing) MustDecline(t Tries, f Fleet) bool {
 
 // CountsStoppingPeers reports whether a queue worker leaves retries to peers that take no more items. That delays
 // the retries, but keeps a broken worker from killing the backlog while a healthy one is being replaced.
-func (s Standing) CountsStoppingPeers() bool { return s != Trusted }
+func (s Trust) CountsStoppingPeers() bool { return s != Trusted }
 
 // QuickFailure is the run time below which a failing command can kill items much faster than others complete them.
 const QuickFailure = time.Second
@@ -86,7 +87,7 @@ const QuickFailure = time.Second
 // can succeed elsewhere, so no worker is ever known to be failing. The only sign is then a long series of quick
 // failures, which failsQuickly reports, beside a trusted peer. If every worker is suspect, the items are probably
 // bad, and the batch runs at full speed.
-func (s Standing) MustBackOff(limit int, failsQuickly bool, f Fleet) bool {
+func (s Trust) MustBackOff(limit int, failsQuickly bool, f Fleet) bool {
 	return s == Failing || (s == Suspect && limit == 1 && failsQuickly && f[Trusted] > 0)
 }
 

@@ -9,7 +9,7 @@ import (
 func TestRetryPolicyDecisions(t *testing.T) {
 	type decisions struct{ outOfTurn, declines, backsOff bool }
 	for name, c := range map[string]struct {
-		standing Standing
+		standing Trust
 		tries    Tries
 		fleet    Fleet
 		want     decisions

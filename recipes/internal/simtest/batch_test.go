@@ -159,7 +159,7 @@ func (b *batch) startBusy(seconds float64, c command) *batchWorker {
 
 func (b *batch) countMessage(line string) {
 	b.messages.Add(1)
-	if line == job.HealthMessage(true) {
+	if line == job.StandingMessage(true) {
 		b.backoffReports.Add(1)
 	}
 }

@@ -22,16 +22,16 @@
   test: TestPausedWorkerDelaysNoNewItem/queue
 
 - promise: No retry waits for a paused queue worker.
-  file: recipes/queue/health.go
+  file: recipes/queue/standing.go
   old: 's == job.Failing || w.readiness.IsFailing()'
   new: 's == job.Failing'
   package: ./recipes/internal/simtest
   test: TestRetryWaitsOnlyForAWorkerWhoseCheckPasses/queue
 
 - promise: A queue worker stores its failing mark after a refusal.
-  file: recipes/internal/job/health.go
-  old: 'h.Standing() != published || mustRepublish {'
-  new: 'h.Standing() != published {'
+  file: recipes/internal/job/standing.go
+  old: 's.Trust() != published || mustRepublish {'
+  new: 's.Trust() != published {'
   package: ./recipes/internal/simtest
   test: TestFailingMarkIsStoredAfterARefusal/queue
 

@@ -25,9 +25,9 @@ type failureLog struct {
 }
 
 type failure struct {
-	czxid      int64        // the item's czxid
-	turnCount  int          // the item's turn count when it failed
-	declinedAs job.Standing // the worker's standing when it declined the item; Trusted if it ran the item
+	czxid      int64     // the item's czxid
+	turnCount  int       // the item's turn count when it failed
+	declinedAs job.Trust // the worker's standing when it declined the item; Trusted if it ran the item
 }
 
 func (f *failureLog) add(i *Item) { f.set(i.Name, failure{czxid: i.czxid, turnCount: i.turnCount}) }
@@ -70,7 +70,7 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 		return nil, 0, nil
 	}
 
-	standing := w.health.Standing()
+	standing := w.standing.Trust()
 	all, err := w.readFleet(ctx, standing)
 	peers := all
 	peers[standing]--
@@ -97,7 +97,7 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 }
 
 // readFleet counts the queue's workers, including this one, which has the given standing.
-func (w *worker) readFleet(ctx context.Context, own job.Standing) (all job.Fleet, err error) {
+func (w *worker) readFleet(ctx context.Context, own job.Trust) (all job.Fleet, err error) {
 	all[own]++
 	dir := ops.Parent(w.node)
 	names, err := w.q.children(ctx, dir)
@@ -141,7 +141,7 @@ func (q *Queue) readAll(ctx context.Context, paths []string, want ops.Want) (fou
 // maxNewLetters is the maximum number of new dead letters that a finalStateReader reads at a time.
 const maxNewLetters = 64
 
-// finalStateReader determines the eventual result of failed items, for [job.Health]. An item that disappeared
+// finalStateReader determines the eventual result of failed items, for [job.Standing]. An item that disappeared
 // without a dead letter has succeeded, unless the queue was cleared after it was pushed.
 type finalStateReader struct {
 	q            *Queue
@@ -209,7 +209,7 @@ func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, co
 
 // publishStanding stores this worker's standing in its znode, where other workers read it. A paused worker counts as
 // failing, so that no retry waits for its turn.
-func (w *worker) publishStanding(ctx context.Context, s job.Standing, stopping bool) error {
+func (w *worker) publishStanding(ctx context.Context, s job.Trust, stopping bool) error {
 	value := recipelayout.QueueWorker{
 		Name:     w.q.clientName,
 		Suspect:  s == job.Suspect,
@@ -220,10 +220,10 @@ func (w *worker) publishStanding(ctx context.Context, s job.Standing, stopping b
 	return err
 }
 
-// monitorHealth keeps the published standing up to date until ctx is done.
-func (w *worker) monitorHealth(ctx context.Context) {
-	publish := func(ctx context.Context, s job.Standing) error { return w.publishStanding(ctx, s, false) }
-	w.health.Monitor(ctx, (&finalStateReader{q: w.q, failures: &w.failures}).finalStates, publish, w.notify)
+// monitorStanding keeps the published standing up to date until ctx is done.
+func (w *worker) monitorStanding(ctx context.Context) {
+	publish := func(ctx context.Context, s job.Trust) error { return w.publishStanding(ctx, s, false) }
+	w.standing.Monitor(ctx, (&finalStateReader{q: w.q, failures: &w.failures}).finalStates, publish, w.notify)
 }
 
 // announceStop tells the peers that this worker takes no more items, unless cancel is called within a second. A
@@ -231,7 +231,7 @@ func (w *worker) monitorHealth(ctx context.Context) {
 func (w *worker) announceStop() (cancel func() bool) {
 	return time.AfterFunc(time.Second, func() {
 		// After an error, retries wait until this worker exits.
-		_ = w.publishStanding(w.sessionCtx, w.health.Standing(), true)
+		_ = w.publishStanding(w.sessionCtx, w.standing.Trust(), true)
 	}).Stop
 }
 
@@ -243,7 +243,7 @@ func (w *worker) failsQuickly() bool { return w.quickFailures.Load() >= quickFai
 
 // mustBackOff reports whether the worker must pause before each item.
 func (w *worker) mustBackOff(ctx context.Context) bool {
-	standing, failsQuickly := w.health.Standing(), w.failsQuickly()
+	standing, failsQuickly := w.standing.Trust(), w.failsQuickly()
 	var all job.Fleet
 	if standing == job.Suspect && w.Tries == 1 && failsQuickly { // otherwise the fleet does not matter
 		all, _ = w.readFleet(ctx, standing) // an unreadable peer is not trusted
@@ -262,9 +262,9 @@ func (w *worker) backOff(ctx context.Context) {
 		return
 	}
 
-	// monitorHealth reports only a worker that is known to be failing. backoffCount cannot limit this notice to one,
+	// monitorStanding reports only a worker that is known to be failing. backoffCount cannot limit this notice to one,
 	// because it starts again whenever the peers become suspect too.
-	if w.health.Standing() == job.Suspect && !w.reportedSlowdown {
+	if w.standing.Trust() == job.Suspect && !w.reportedSlowdown {
 		w.reportedSlowdown = true
 		w.notify("%d items in a row have failed within a second each, so this worker may be broken; it backs off while these quick failures continue", quickFailureLimit)
 	}

@@ -71,7 +71,7 @@ func (v *view) eligibleFor(o descriptor) func(*workerState) bool {
 	}
 }
 
-func (p *workerProfile) standing() job.Standing {
+func (p *workerProfile) standing() job.Trust {
 	switch {
 	case p.Failing:
 		return job.Failing
@@ -91,7 +91,7 @@ func (s *workerState) startBackoff() {
 	s.backoffUntil = time.Now().Add(job.FailingWorkerBackoff.DelayAfter(s.backoffCount))
 }
 
-// finalStates looks up the eventual result of each task, for [job.Health].
+// finalStates looks up the eventual result of each task, for [job.Standing].
 func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.FinalState, error) {
 	states, err := w.readStates(ctx, ids)
 	finalStates := make(map[string]job.FinalState, len(ids))
@@ -108,7 +108,7 @@ func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.
 }
 
 // publishStanding stores this worker's standing in its znode, which the dispatcher watches.
-func (w *worker) publishStanding(ctx context.Context, s job.Standing) error {
+func (w *worker) publishStanding(ctx context.Context, s job.Trust) error {
 	return w.updateProfile(ctx, w.name, func(p *workerProfile) {
 		p.Suspect = s == job.Suspect
 		p.Failing = w.isFailing(s)

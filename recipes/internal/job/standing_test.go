@@ -12,11 +12,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-func TestWorkerIsMarkedUnhealthyIfItFailsJobsThatOtherWorkersComplete(t *testing.T) {
+func TestWorkerIsMarkedFailingIfItFailsJobsThatOtherWorkersComplete(t *testing.T) {
 	// Each map key lists the jobs that the worker runs. The job "ok" succeeds, and all others fail. The name of a
 	// failed job says what happens to it later: another worker completes it (done), it fails permanently (dead), or it
 	// stays unfinished (open). The prefix "last-" marks a job that dies on this worker.
-	for attempts, want := range map[string][]job.Standing{
+	for attempts, want := range map[string][]job.Trust{
 		"done1 done2 done3":                {job.Failing},
 		"done1 dead1 done2 open1 done3":    {job.Suspect, job.Failing},
 		"done1 done2 done3 ok":             {job.Failing, job.Trusted},
@@ -28,15 +28,15 @@ func TestWorkerIsMarkedUnhealthyIfItFailsJobsThatOtherWorkersComplete(t *testing
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
-			h := job.NewHealth()
-			var published []job.Standing
+			h := job.NewStanding()
+			var published []job.Trust
 			go h.Monitor(ctx, func(_ context.Context, ids []string) (map[string]job.FinalState, error) {
 				states := map[string]job.FinalState{}
 				for _, id := range ids {
 					states[id] = map[string]job.FinalState{"done": job.DoneElsewhere, "dead": job.Inconclusive}[id[:4]]
 				}
 				return states, nil
-			}, func(_ context.Context, s job.Standing) error {
+			}, func(_ context.Context, s job.Trust) error {
 				published = append(published, s)
 				return nil
 			}, t.Logf)
