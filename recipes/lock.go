@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -28,8 +27,8 @@ var (
 	// ErrBadLock means that there is unexpected data under the path of a lock.
 	ErrBadLock = errors.New("unexpected data under the lock path")
 	// ErrBadData means that data is invalid for the recipe, for example a counter whose value is not a
-	// number. It also matches ErrBadLock.
-	ErrBadData = errtext.New(ErrBadLock, "unexpected data")
+	// number.
+	ErrBadData = errors.New("unexpected data")
 )
 
 // LockOptions configure a request for a lock, a semaphore permit or leadership.
@@ -143,7 +142,7 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 // wrapLockError wraps err with the lock path. If ctx is done, the cause of ctx replaces the error of the
 // interrupted request.
 func wrapLockError(ctx context.Context, path string, err error) error {
-	if errors.Is(err, ErrBadLock) {
+	if errors.Is(err, ErrBadLock) || errors.Is(err, ErrBadData) {
 		return err // the error already includes the path
 	}
 	if ctx.Err() != nil && !errors.Is(err, ErrBusy) && !errors.Is(err, ops.ErrNoAuth) {

@@ -37,7 +37,7 @@ var (
 // semaphore gets one permit.
 //
 // AcquirePermit fails with [ErrBadLock] if a lock or kazoo's Semaphore is in use at path, because those count
-// different znodes.
+// different znodes. It fails with [ErrBadData] if the data of path is not a number of permits.
 func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts LockOptions) (*Held, error) {
 	return (&PermitRequest{Permits: n}).Acquire(ctx, c, path, opts)
 }

@@ -166,7 +166,7 @@ func TestSemaphoreUsesPermitLimitFromMostRecentAcquireCall(t *testing.T) {
 	require.NoError(t, err, "Set")
 	_, err = recipes.AcquirePermit(t.Context(), observer, "/s", 3, recipes.LockOptions{})
 	assert.ErrorIs(t, err, recipes.ErrBadData, "AcquirePermit with a non-numeric permit count in the znode")
-	assert.ErrorIs(t, err, recipes.ErrBadLock, "AcquirePermit with a non-numeric permit count in the znode")
+	assert.NotErrorIs(t, err, recipes.ErrBadLock, "AcquirePermit with a non-numeric permit count in the znode")
 	assertSemaphoreUnused(t, observer)
 }
 

@@ -132,6 +132,7 @@ var outcomes = []struct {
 	{recipes.ErrBusy, exit.NotNow, Hint{Text: "use -w TIME to wait instead of failing", Flag: "wait"}},
 	{recipes.ErrWaitTimeout, exit.NotNow, Hint{}},
 	{recipes.ErrBadLock, exit.BadData, Hint{}},
+	{recipes.ErrBadData, exit.BadData, Hint{}},
 	{lease.ErrDeleted, exit.Lost, Hint{}},
 	{lease.ErrSilent, exit.Lost, Hint{}},
 	{runner.ErrNoLease, exit.Lost, Hint{}},
