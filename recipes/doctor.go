@@ -60,7 +60,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 
 	var foreign []string
 	for _, name := range names {
-		if name != recipelayout.Placeholder && !slices.ContainsFunc(queue, func(c contender) bool { return c.name == name }) {
+		if name != recipelayout.Placeholder && queue.Index(name) < 0 {
 			foreign = append(foreign, ops.Join(path, name))
 		}
 	}
@@ -75,7 +75,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 
 	nodes := make([]string, len(queue))
 	for i, q := range queue {
-		nodes[i] = ops.Join(path, q.name)
+		nodes[i] = ops.Join(path, q.Name)
 	}
 
 	read, err := c.ReadAll(ctx, nodes, ops.Want{Stat: true})
@@ -129,24 +129,24 @@ func diagnoseForeignChild(node string, stat ops.Stat) Finding {
 
 // findIncompatibleClients returns a finding if the queue contains clients of different libraries that do not
 // recognize each other's znodes, and so could hold the lock at the same time.
-func findIncompatibleClients(path string, queue []contender) []Finding {
-	clients := make(map[string][]contender)
+func findIncompatibleClients(path string, queue recipelayout.LockQueue) []Finding {
+	clients := make(map[string]recipelayout.LockQueue)
 	for _, c := range queue {
-		clients[c.clientID] = append(clients[c.clientID], c)
+		clients[c.ClientID] = append(clients[c.ClientID], c)
 	}
 
-	kinds := make(map[string][]contender) // one client per combination of markers, to keep the loops below short
+	kinds := make(map[string]recipelayout.LockQueue) // one client per combination of markers, to keep the loops below short
 	for _, p := range clients {
 		var markers []string
 		for _, c := range p {
-			markers = append(markers, c.marker)
+			markers = append(markers, c.Mark)
 		}
 		kinds[strings.Join(markers, " ")] = p
 	}
 
 	for _, a := range kinds {
 		for _, b := range kinds {
-			if (!a[0].isReader() || !b[0].isReader()) && isIgnoredBy(a, b) {
+			if (!a[0].IsReader() || !b[0].IsReader()) && isIgnoredBy(a, b) {
 				return []Finding{{true, path, "clients of several libraries queue there and do not see each other: two may hold the lock at once", "use one library on a path, or zooctl's locks, which all others see; extra_lock_patterns=['-lock-'] makes kazoo see Curator's mutex"}}
 			}
 		}

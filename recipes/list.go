@@ -37,7 +37,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 
 	nodes := make([]string, len(line))
 	for i, q := range line {
-		nodes[i] = ops.Join(path, q.name)
+		nodes[i] = ops.Join(path, q.Name)
 	}
 
 	found, err := c.ReadAll(ctx, nodes, ops.Want{Data: true})
@@ -46,10 +46,10 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	}
 
 	var queue []Queued
-	at := make(map[string]int)       // maps a client ID to its index in queue
-	readers, writers := false, false // whether a reader or a writer is ahead of the current client
+	var clients recipelayout.LockQueue // the first remaining znode of each client
+	at := make(map[string]int)         // maps a client ID to its index in queue
 	for i, f := range found {
-		switch at, known := at[line[i].clientID]; {
+		switch at, known := at[line[i].ClientID]; {
 		case errors.Is(f.Err, ops.ErrNoNode):
 			continue
 		case f.Err != nil:
@@ -61,14 +61,16 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 			continue
 		}
 
-		q := Queued{Node: nodes[i], Shared: line[i].isReader(), Stat: f.Stat}
+		q := Queued{Node: nodes[i], Shared: line[i].IsReader(), Stat: f.Stat}
 		q.Who, q.Asked = recipelayout.ParseRevocation(f.Data)
-		q.First = !writers && (q.Shared || !readers)
-		readers, writers = readers || q.Shared, writers || !q.Shared
-		at[line[i].clientID] = len(queue)
+		at[line[i].ClientID] = len(queue)
 		queue = append(queue, q)
+		clients = append(clients, line[i])
 	}
 
+	for i := range clients.Holders() {
+		queue[i].First = true
+	}
 	return queue, nil
 }
 
@@ -76,9 +78,5 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 // [ErrBadLock] if the sequence numbers have overflowed.
 func InLine(path string, children []string) ([]string, error) {
 	queue, err := parseContenders(path, children)
-	names := make([]string, len(queue))
-	for i, q := range queue {
-		names[i] = q.name
-	}
-	return names, err
+	return queue.Names(), err
 }

@@ -166,10 +166,8 @@ func checkFree(ctx context.Context, c *ops.Conn, path string, k Kind) error {
 	}
 
 	queue, err := parseContenders(path, names)
-	for _, c := range queue {
-		if k != Reader || !c.isReader() {
-			return ErrBusy
-		}
+	if len(queue.Blockers(k == Reader)) > 0 {
+		return ErrBusy
 	}
 	return err
 }

@@ -23,12 +23,12 @@ import (
 // A znode name does not always identify the exact lock class, so the answer is conservative. For example,
 // kazoo's Lock and WriteLock use identical names. waitsFor assumes the more common Lock, which ignores
 // readers.
-func (c contender) waitsFor(markers []string, shared bool) bool {
+func waitsFor(c recipelayout.Contender, markers []string, shared bool) bool {
 	has := func(mark string) bool {
 		return slices.ContainsFunc(markers, func(m string) bool { return strings.HasSuffix(m, mark) })
 	}
 
-	switch c.marker {
+	switch c.Mark {
 	case "__lock__":
 		return has("__lock__")
 	case "__rlock__":
@@ -46,12 +46,12 @@ func (c contender) waitsFor(markers []string, shared bool) bool {
 // isIgnoredBy reports whether the client that owns the znodes in b would take the lock without waiting for
 // the client that owns the znodes in a. A client with several znodes uses this package, which waits for every
 // client.
-func isIgnoredBy(a, b []contender) bool {
+func isIgnoredBy(a, b recipelayout.LockQueue) bool {
 	var markers []string
 	for _, c := range a {
-		markers = append(markers, c.marker)
+		markers = append(markers, c.Mark)
 	}
-	return len(b) == 1 && !b[0].waitsFor(markers, a[0].isReader())
+	return len(b) == 1 && !waitsFor(b[0], markers, a[0].IsReader())
 }
 
 // kazooSemaphoreWarning is shown if kazoo's Semaphore uses the same path.
@@ -73,13 +73,13 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 	queue, _ := parseContenders(path, children) // an error is reported by the code that waits for the lock
 	size := make(map[string]int)                // number of znodes per client
 	for _, c := range queue {
-		size[c.clientID]++
+		size[c.ClientID]++
 	}
 
 	markers := namePatterns(k, l)
 	for _, c := range queue {
 		switch {
-		case size[c.clientID] > 1 || c.waitsFor(markers, k == Reader):
+		case size[c.ClientID] > 1 || waitsFor(c, markers, k == Reader):
 		case k == Reader:
 			return "kazoo's Lock is in use at this path and does not recognize the shared locks that this --layout creates, so two clients may hold the lock at once; omit --layout, or use kazoo's WriteLock in the other client"
 		default:

@@ -51,14 +51,14 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 
 		ahead = nil
 		if p.opts.Within == "" {
-			for _, c := range slices.CompactFunc(slices.Clone(before), func(a, b contender) bool { return a.clientID == b.clientID }) {
-				ahead = append(ahead, ops.Join(s.path, c.name))
+			for _, c := range before.Clients() {
+				ahead = append(ahead, ops.Join(s.path, c.Name))
 			}
 		}
 
 		// Reread the queue afterwards, even if there was only one predecessor: when Curator downgrades a
 		// write lock to a read lock, it creates a new znode with its old sequence number.
-		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), ahead, len(before) <= maxAheadForPolling); err != nil {
+		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].Name), ahead, len(before) <= maxAheadForPolling); err != nil {
 			return true, err
 		}
 	}
@@ -171,17 +171,13 @@ func (p *Place) Before(ctx context.Context) (n int, err error) {
 		if err != nil {
 			return 0, err
 		}
-		clients := make(map[string]bool)
-		for _, c := range before {
-			clients[c.clientID] = true
-		}
-		n += len(clients)
+		n += len(before.Clients())
 	}
 	return n, nil
 }
 
 // blockers returns the znodes that the Place has to wait for, in queue order.
-func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error) {
+func (p *Place) blockers(ctx context.Context, s *queueEntry) (recipelayout.LockQueue, error) {
 	session.MarkBlocking(p.conn.Conn)
 	names, err := p.listChildren(ctx, s)
 	if err != nil {
@@ -193,7 +189,7 @@ func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error
 		return nil, err
 	}
 
-	ownIndex := slices.IndexFunc(queue, func(c contender) bool { return c.name == ops.Base(s.nodes[0]) })
+	ownIndex := queue.Index(ops.Base(s.nodes[0]))
 	incomplete := slices.ContainsFunc(s.nodes, func(node string) bool { return !slices.Contains(names, ops.Base(node)) })
 	if ownIndex < 0 || incomplete {
 		return nil, lease.ErrDeleted
@@ -202,7 +198,7 @@ func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error
 	if err := p.checkLockPath(ctx, s.path, names, queue); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(queue[:ownIndex], func(c contender) bool { return p.opts.Kind == Reader && c.isReader() }), nil
+	return queue[:ownIndex].Blockers(p.opts.Kind == Reader), nil
 }
 
 // listChildren returns the children of a queue's path, after deleting any duplicates of this Place's znodes. A create
@@ -242,7 +238,7 @@ func (p *Place) listChildren(ctx context.Context, s *queueEntry) ([]string, erro
 const sequenceWarningThreshold = 1 << 27
 
 // checkLockPath fails if the path cannot be used for this lock, and warns of possible problems.
-func (p *Place) checkLockPath(ctx context.Context, path string, names []string, queue []contender) error {
+func (p *Place) checkLockPath(ctx context.Context, path string, names []string, queue recipelayout.LockQueue) error {
 	switch there, err := isSemaphore(ctx, p.conn.Conn, path, names); {
 	case err != nil:
 		return err
@@ -260,7 +256,7 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 		p.warnOnce(p.opts.OnWarning, path+": "+warning)
 	}
 
-	if last := queue[len(queue)-1].sequence; last > 1<<31-sequenceWarningThreshold {
+	if last := queue[len(queue)-1].Sequence; last > 1<<31-sequenceWarningThreshold {
 		p.warnOnce(p.opts.OnMessage, fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
 	}
 	return nil
@@ -275,11 +271,11 @@ func isSemaphore(ctx context.Context, c *ops.Conn, path string, names []string) 
 		return true, nil
 	}
 	held, err := readContenders(ctx, c, ops.Join(path, recipelayout.Permits))
-	return slices.ContainsFunc(held, func(c contender) bool { return recipelayout.IsPermit(c.marker) }), err
+	return slices.ContainsFunc(held, func(c recipelayout.Contender) bool { return recipelayout.IsPermit(c.Mark) }), err
 }
 
 // readContenders reads the wait queue at path. A missing path is an empty queue.
-func readContenders(ctx context.Context, c *ops.Conn, path string) ([]contender, error) {
+func readContenders(ctx context.Context, c *ops.Conn, path string) (recipelayout.LockQueue, error) {
 	names, err := retry(ctx, func() ([]string, error) {
 		names, _, err := c.Children(ctx, path)
 		return names, err

@@ -311,7 +311,7 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 			return s.stepAsideIfDenied(ctx, err)
 		case err != nil:
 			return err
-		case slices.ContainsFunc(before, func(c contender) bool { return s.isOwnPersistentPermit(c.name) }):
+		case slices.ContainsFunc(before, func(c recipelayout.Contender) bool { return s.isOwnPersistentPermit(c.Name) }):
 			return errHasPermit
 		case len(before) < s.limit:
 			return nil
@@ -375,12 +375,16 @@ func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, wai
 		return 0, nil, nil, err
 	}
 
-	n, _ = strconv.Atoi(string(data))
-	if n > 0 && len(holders) > n && len(waiters) > 0 {
-		// The first waiter also has a znode among the permits. There may be more than n holders if the number
-		// has been reduced.
-		extraHolders := slices.DeleteFunc(slices.Clone(holders[n:]), func(q Queued) bool { return q.Stat.EphemeralOwner == waiters[0].Stat.EphemeralOwner })
-		holders = append(holders[:n:n], extraHolders...)
+	var first recipelayout.FirstWaiter
+	if len(waiters) > 0 {
+		first.Origin = waiters[0].origin()
 	}
-	return n, holders, waiters, nil
+	if limit, ok := recipelayout.ParseCount(data); ok {
+		n = limit
+	}
+	return n, recipelayout.PermitHolders(holders, Queued.origin, n, first), waiters, nil
+}
+
+func (q Queued) origin() recipelayout.Origin {
+	return recipelayout.Origin{Session: q.Stat.EphemeralOwner, Czxid: q.Stat.Czxid}
 }

@@ -151,11 +151,9 @@ func (f *frontOfLine) readFront(ctx context.Context, c *ops.Conn, names []string
 
 // isSameCandidate reports whether one candidate has created both of the named znodes.
 func isSameCandidate(a, b string) bool {
-	id := func(name string) string {
-		mark, number, _ := recipelayout.SplitLockName(name)
-		return recipelayout.ContenderID(name, mark, number)
-	}
-	return id(a) == id(b)
+	first, _ := recipelayout.ParseContender(a)
+	second, _ := recipelayout.ParseContender(b)
+	return first.ClientID == second.ClientID
 }
 
 func sameLeader(a, b *Leader) bool { return a == b || (a != nil && b != nil && *a == *b) }

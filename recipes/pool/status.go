@@ -116,11 +116,16 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 // dispatcherName returns the name of the elected worker, or "" if there is none.
 func (p pool) dispatcherName(ctx context.Context) (string, error) {
 	names, err := p.children(ctx, electionDir)
-	if err != nil || len(names) == 0 {
+	if err != nil {
 		return "", err
 	}
-	first := slices.MinFunc(names, ops.BySequence)
-	data, _, err := p.conn.Get(ctx, p.subpath(electionDir, first))
+
+	candidates, _ := recipelayout.ParseLockQueue(names) // nobody is elected if their order is lost
+	if len(candidates) == 0 {
+		return "", nil
+	}
+
+	data, _, err := p.conn.Get(ctx, p.subpath(electionDir, candidates[0].Name))
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}

@@ -31,8 +31,8 @@ func FuzzNames(f *testing.F) {
 			"name compared with the stem from ParseSibling: got %q, want the prefix %q", name, FirstLock(stem))
 
 		mark, number, _ := SplitLockName(name)
-		if party := ContenderID(name, mark, number); party != name && !IsHexUUID(party) {
-			t.Errorf("ContenderID(%q) = %q, want the name itself or a UUID", name, party)
+		if party := contenderID(name, mark, number); party != name && !IsHexUUID(party) {
+			t.Errorf("contenderID(%q) = %q, want the name itself or a UUID", name, party)
 		}
 
 		ParseDelay(name)

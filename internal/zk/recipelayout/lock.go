@@ -69,9 +69,9 @@ func ParseRevocation(data []byte) (clientName string, revoked bool) {
 	return strings.TrimSuffix(clientName, "\n"), revoked
 }
 
-// ContenderID returns an ID shared by all znodes of one client in a lock queue: the UUID in name, or the
+// contenderID returns an ID shared by all znodes of one client in a lock queue: the UUID in name, or the
 // whole name if it has none. mark and number are the results of [SplitLockName].
-func ContenderID(name, mark, number string) string {
+func contenderID(name, mark, number string) string {
 	id := strings.TrimSuffix(name, mark+number)
 	id = strings.TrimPrefix(id, "_c_")
 	id = strings.ReplaceAll(id, "-", "")

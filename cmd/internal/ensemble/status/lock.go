@@ -1,21 +1,13 @@
 package status
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
-
-// isShared reports whether a client in the queue of a lock is a reader.
-func isShared(z znode) bool {
-	mark, _, _ := recipelayout.SplitLockName(z.name)
-	return recipelayout.IsReader(mark)
-}
 
 var errSequenceOverflow = errtext.New(ops.ErrBadArguments, "the sequence numbers are used up, so the order of the clients is lost; delete the path when it is not in use")
 
@@ -27,10 +19,7 @@ const maxListAttempts = 3
 func (r *reader) readContenders(path string) (contenders []znode, ok bool) {
 	for range maxListAttempts {
 		names, listed := r.listChildren(path)
-		names, ordered := firstZnodePerClient(names)
-		if !ordered {
-			r.recordUnreadable(path, errSequenceOverflow)
-		}
+		names, ordered := r.orderClients(path, names)
 		var read bool
 		contenders, read = r.readZnodes(childPaths(path, names), wantValue)
 		ok = listed && ordered && read
@@ -41,30 +30,14 @@ func (r *reader) readContenders(path string) (contenders []znode, ok bool) {
 	return contenders, ok
 }
 
-// firstZnodePerClient returns the first znode of each client among names, in queue order. ordered is false if
+// orderClients returns the first znode of each client among the children of path, in queue order. ok is false if
 // the sequence numbers have overflowed.
-func firstZnodePerClient(names []string) (first []string, ordered bool) {
-	type entry struct{ name, number, party string }
-	var entries []entry
-	for _, name := range names {
-		mark, number, queues := recipelayout.SplitLockName(name)
-		if strings.HasPrefix(number, "-") {
-			return nil, false
-		}
-		if queues {
-			entries = append(entries, entry{name, number, recipelayout.ContenderID(name, mark, number)})
-		}
+func (r *reader) orderClients(path string, children []string) (names []string, ok bool) {
+	queue, err := recipelayout.ParseLockQueue(children)
+	if err != nil {
+		r.recordUnreadable(path, errSequenceOverflow)
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name)) })
-
-	seen := make(map[string]bool)
-	for _, e := range entries {
-		if !seen[e.party] {
-			first = append(first, e.name)
-		}
-		seen[e.party] = true
-	}
-	return first, true
+	return queue.Clients().Names(), err == nil
 }
 
 // readLock reads a lock or an election.
@@ -74,10 +47,12 @@ func (r *reader) readLock(path string, kind recipelayout.Kind) *Recipe {
 		return nil
 	}
 
-	n := min(1, len(contenders))
-	for n < len(contenders) && isShared(contenders[0]) && isShared(contenders[n]) {
-		n++
+	// Clients may have left since the listing.
+	remaining := make(recipelayout.LockQueue, len(contenders))
+	for i, z := range contenders {
+		remaining[i], _ = recipelayout.ParseContender(z.name)
 	}
+	n := remaining.Holders()
 	holders, waiters := contenders[:n], contenders[n:]
 
 	recipe := &Recipe{State: Held}

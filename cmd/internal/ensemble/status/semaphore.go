@@ -24,7 +24,12 @@ func (r *reader) readSemaphore(path string) *Recipe {
 		if !hasCount && held && len(holders) == 0 {
 			return nil // probably application znodes that happen to use a semaphore's names
 		}
-		holders = withoutFirstWaiter(holders, waiters, permits)
+
+		var first recipelayout.FirstWaiter
+		if len(waiters) > 0 {
+			first.Origin = waiters[0].origin()
+		}
+		holders = recipelayout.PermitHolders(holders, znode.origin, permits, first)
 	} else {
 		if read && !hasCount {
 			return nil
@@ -48,17 +53,6 @@ func (r *reader) readSemaphore(path string) *Recipe {
 	return recipe
 }
 
-// withoutFirstWaiter removes the first waiter from holders. That waiter creates its permit znode before a
-// permit is free, so it looks like a holder. permits is the size of the semaphore, or 0 if unknown.
-func withoutFirstWaiter(holders, waiters []znode, permits int) []znode {
-	if len(waiters) == 0 {
-		return holders
-	}
-	first := waiters[0].Stat
-	for i := len(holders) - 1; i >= permits; i-- {
-		if s := holders[i].Stat; s.EphemeralOwner == first.EphemeralOwner && s.Czxid > first.Czxid {
-			return slices.Delete(holders, i, i+1)
-		}
-	}
-	return holders
+func (z znode) origin() recipelayout.Origin {
+	return recipelayout.Origin{Session: z.Stat.EphemeralOwner, Czxid: z.Stat.Czxid}
 }

@@ -66,10 +66,7 @@ func (r *reader) readKeyLocks(paths []string) []ShardKey {
 	// Read the waiters too, because a holder may leave after the listing.
 	var nodes []string
 	for _, lock := range locks {
-		names, ordered := firstZnodePerClient(lock.Children)
-		if !ordered {
-			r.recordUnreadable(lock.path, errSequenceOverflow)
-		}
+		names, _ := r.orderClients(lock.path, lock.Children)
 		nodes = append(nodes, childPaths(lock.path, names)...)
 	}
 	clients, _ := r.readZnodes(nodes, wantValue)

@@ -90,12 +90,10 @@ func PermitHolders(conn *ops.Conn, semaphore string) Reason {
 		}
 		limit, _ := recipelayout.ParseCount(data)
 
-		// The first waiter has an ephemeral znode after those of the holders. Other znodes beyond the limit belong
-		// to clients that got their permits before the limit was lowered.
-		last := len(holders) - 1
-		if last >= max(limit, 1) && holders[last].Stat.EphemeralOwner != 0 {
-			holders = holders[:last]
+		origin := func(q recipes.Queued) recipelayout.Origin {
+			return recipelayout.Origin{Session: q.Stat.EphemeralOwner, Czxid: q.Stat.Czxid}
 		}
+		holders = recipelayout.PermitHolders(holders, origin, limit, recipelayout.FirstWaiter{Unread: true})
 
 		var names []string
 		for _, h := range holders {

@@ -9,7 +9,7 @@
 
 - promise: A waiter reads the other waiters' znodes only to find its own.
   file: cmd/internal/coord/internal/holding/position_reader.go
-  old: if !slices.Contains(names, q.own) {
+  old: if all.Index(q.own) < 0 {
   new: if true {
   package: ./cmd/internal/coord/internal/holding
   test: TestLockPositionFollowsChangesWithoutReadingTheWaiters

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
@@ -26,10 +25,15 @@ func followLock(conn *ops.Conn, path string) positionReader {
 
 	return waitreason.OnChange(conn, []string{path}, func(ctx context.Context, _ []ops.Stat) (position, error) {
 		ahead, isQueued, err := queue.znodesAhead(ctx)
-		if err != nil || !isQueued || !isBlocked(queue.own, ahead) {
+		if err != nil || !isQueued {
 			return position{}, err
 		}
-		return behindHolder(ctx, conn, position{path: path, place: countClients(ahead)}, path, ahead)
+
+		own, _ := recipelayout.ParseContender(queue.own)
+		if len(ahead.Blockers(own.IsReader())) == 0 {
+			return position{}, nil
+		}
+		return behindHolder(ctx, conn, position{path: path, place: len(ahead.Clients())}, path, ahead)
 	})
 }
 
@@ -48,14 +52,14 @@ func followSemaphore(conn *ops.Conn, path string) positionReader {
 		if err != nil {
 			return position{}, err
 		}
-		return behindHolder(ctx, conn, position{path: path, place: countClients(ahead) + 1}, permits, holders)
+		return behindHolder(ctx, conn, position{path: path, place: len(ahead.Clients()) + 1}, permits, holders)
 	})
 }
 
-// behindHolder completes p with the first of the named znodes in dir that still exists. It returns the zero position
+// behindHolder completes p with the first znode of the queue in dir that still exists. It returns the zero position
 // if there is none, or if the znode is the session's own.
-func behindHolder(ctx context.Context, conn *ops.Conn, p position, dir string, names []string) (position, error) {
-	for _, name := range names {
+func behindHolder(ctx context.Context, conn *ops.Conn, p position, dir string, queue recipelayout.LockQueue) (position, error) {
+	for _, name := range queue.Names() {
 		data, stat, err := conn.Get(ctx, ops.Join(dir, name))
 		if errors.Is(err, ops.ErrNoNode) {
 			continue
@@ -79,24 +83,24 @@ type waitQueue struct {
 	own  string // the name of the session's first znode, once it has been found
 }
 
-// znodesAhead returns the names of the znodes that precede the session's own, in queue order.
-func (q *waitQueue) znodesAhead(ctx context.Context) (names []string, isQueued bool, err error) {
-	names, err = listInOrder(ctx, q.conn, q.dir)
+// znodesAhead returns the znodes that precede the session's own, in queue order.
+func (q *waitQueue) znodesAhead(ctx context.Context) (_ recipelayout.LockQueue, isQueued bool, _ error) {
+	all, err := listInOrder(ctx, q.conn, q.dir)
 	if err != nil {
 		return nil, false, err
 	}
 
-	if !slices.Contains(names, q.own) {
+	if all.Index(q.own) < 0 {
 		if q.own, err = q.findOwn(ctx); err != nil {
 			return nil, false, err
 		}
 	}
 
-	i := slices.Index(names, q.own)
+	i := all.Index(q.own)
 	if i < 0 {
 		return nil, false, nil
 	}
-	return names[:i], true, nil
+	return all[:i], true, nil
 }
 
 // findOwn returns the name of the session's first znode, or "". It reads every znode, because a name does not reveal
@@ -115,32 +119,11 @@ func (q *waitQueue) findOwn(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// listInOrder returns the names of the lock znodes in dir, in queue order. A missing dir has none.
-func listInOrder(ctx context.Context, conn *ops.Conn, dir string) ([]string, error) {
+// listInOrder returns the lock znodes in dir, in queue order. A missing dir has none.
+func listInOrder(ctx context.Context, conn *ops.Conn, dir string) (recipelayout.LockQueue, error) {
 	names, _, err := conn.Children(ctx, dir)
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return nil, err
 	}
-	return recipes.InLine(dir, names)
-}
-
-// isBlocked reports whether the znode named own has to wait for one of those ahead. Readers do not wait for each other.
-func isBlocked(own string, ahead []string) bool {
-	return slices.ContainsFunc(ahead, func(other string) bool { return !isReader(own) || !isReader(other) })
-}
-
-func isReader(name string) bool {
-	mark, _, _ := recipelayout.SplitLockName(name)
-	return recipelayout.IsReader(mark)
-}
-
-// countClients returns the number of clients that created the named lock znodes. A client may have one znode for
-// each library that shares the lock.
-func countClients(names []string) int {
-	clients := make(map[string]bool)
-	for _, name := range names {
-		mark, number, _ := recipelayout.SplitLockName(name)
-		clients[recipelayout.ContenderID(name, mark, number)] = true
-	}
-	return len(clients)
+	return recipelayout.ParseLockQueue(names)
 }

@@ -1,0 +1,56 @@
+package status_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/recipes"
+)
+
+func TestStatusAndListingAgreeOnPermitHolders(t *testing.T) {
+	t.Parallel()
+	c := connect(t)
+
+	// One session creates all znodes, like the goroutines of a program.
+	for i, test := range []struct{ name, znodes, want string }{
+		{"first waiter", "s=1 ~s/leases/a-lease-#0=a ~s/locks/b-lock-#0=b ~s/leases/b-lease-#1=b", "a"},
+		{"no stored limit", "~s/leases/a-lease-#0=a ~s/locks/b-lock-#0=b ~s/leases/b-lease-#1=b", "a"},
+		{"first waiter has just got a permit", "s=2 ~s/leases/a-lease-#0=a ~s/locks/b-lock-#0=b ~s/leases/b-lease-#1=b", "a b"},
+		{"first waiter is alone", "~s/locks/a-lock-#0=a ~s/leases/a-lease-#0=a", "a"},
+		{"lowered limit", "s=1 ~s/leases/a-lease-#0=a ~s/leases/b-lease-#1=b ~s/locks/c-lock-#0=c ~s/leases/c-lease-#2=c", "a b"},
+		{"waiter without a permit znode", "s=1 ~s/leases/a-lease-#0=a ~s/leases/b-lease-#1=b ~s/locks/c-lock-#0=c", "a b"},
+		{"persistent permits", "s=1 s/leases/a-lease-#0=a s/leases/b-lease-#1=b", "a b"},
+	} {
+		root := fmt.Sprint("/", i)
+		createZnodes(t, c, root, test.znodes)
+
+		_, holders, _, err := recipes.Permits(t.Context(), c, root+"/s")
+		require.NoError(t, err, "%s: Permits", test.name)
+		var names []string
+		for _, h := range holders {
+			names = append(names, h.Who)
+		}
+		assert.Equal(t, test.want, strings.Join(names, " "), "%s: holders in the listing", test.name)
+
+		summary := summarize(t, root, collect(t, c, root, 0).Jobs)
+		assert.Contains(t, summary, "holders:["+test.want+"]", "%s: status", test.name)
+	}
+}
+
+func TestStatusFollowsTheRulesOfTheRecipes(t *testing.T) {
+	t.Parallel()
+	c := connect(t)
+
+	for i, test := range []struct{ name, znodes, want string }{
+		{"the last sequence number of a lock", "~l/a-lock-2147483647=a", "l lock unknown"},
+		{"the number before it", "~l/a-lock-2147483646=a", "l lock held"},
+	} {
+		root := fmt.Sprint("/", i)
+		createZnodes(t, c, root, test.znodes)
+		assert.Contains(t, summarize(t, root, collect(t, c, root, 0).Jobs), test.want, test.name)
+	}
+}
