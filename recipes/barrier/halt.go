@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -78,7 +77,7 @@ func (m *Member) haltingMembers(ctx context.Context, names []string) (round map[
 	round = make(map[string]string)
 	for i, f := range found {
 		name := ops.Base(nodes[i])
-		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix); halts && f.Stat.Czxid <= m.admittedZxid {
+		if who, halts := recipelayout.ParseBarrierMember(f.Data); halts && f.Stat.Czxid <= m.admittedZxid {
 			round[name] = who
 		}
 		if isHaltingName(name) && !errors.Is(f.Err, ops.ErrNoNode) && f.Stat.Czxid <= m.admittedZxid {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"math/rand/v2"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -114,7 +113,9 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 		case missing, err == nil && w.wasRecreated(stat):
 			return false, nil, errLatchDeleted
 		}
-		return err == nil && l.Hits >= l.N, change, err
+
+		state := recipelayout.LatchState{Hits: l.Hits, HasMarker: open}
+		return err == nil && state.IsOpen(l.N), change, err
 	}
 
 	for {
@@ -159,13 +160,9 @@ func (l *Latch) countHits(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 		return stat, err
 	}
 
-	l.Hits = 0
-	for _, name := range names {
-		if strings.HasPrefix(name, recipelayout.LatchHitPrefix) {
-			l.Hits++
-		}
-		l.Open = l.Open || name == recipelayout.LatchOpen
-	}
+	state := recipelayout.ParseLatch(names)
+	l.Hits = state.Hits
+	l.Open = l.Open || state.HasMarker
 	return stat, nil
 }
 

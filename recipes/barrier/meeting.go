@@ -420,11 +420,8 @@ func (m *Meeting) readWaiters(ctx context.Context, c *ops.Conn, last int64) ([]a
 }
 
 func arrivalsAfter(names []string, last int64) (all []arrival) {
-	for _, name := range names {
-		if number, ok := recipelayout.ParseMeetingSequence(name); ok && number > last && number < math.MaxInt32 {
-			all = append(all, arrival{name, number})
-		}
+	for _, a := range recipelayout.MeetingWaiters(names, last) {
+		all = append(all, arrival{a.Name, a.Sequence})
 	}
-	slices.SortFunc(all, byOrder)
 	return all
 }

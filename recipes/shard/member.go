@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -396,5 +395,5 @@ func (m *member) callDo(ctx context.Context, key string, lock *recipes.Held) {
 
 // Lock returns the path of a key's lock.
 func Lock(path, key string) string {
-	return ops.Join(path, recipelayout.ShardKeyPrefix+url.PathEscape(key))
+	return ops.Join(path, recipelayout.ShardLockName(key))
 }

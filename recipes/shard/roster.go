@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -82,12 +81,12 @@ func (m *member) membersWithSameKeys(ctx context.Context, names []string, known 
 
 	stranger := -1 // the oldest member with other keys
 	for i, f := range found {
-		var other recipelayout.ShardMember
+		other, isMember := recipelayout.ParseShardMember(f.Data)
 		switch {
 		case errors.Is(f.Err, ops.ErrNoNode):
 		case f.Err != nil:
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
-		case json.Unmarshal(f.Data, &other) == nil && other.Keys == m.digest:
+		case isMember && other.Keys == m.digest:
 			same[ops.Base(nodes[i])] = f.Stat.Czxid
 		case stranger < 0 || f.Stat.Czxid < found[stranger].Stat.Czxid:
 			stranger = i

@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -124,8 +123,7 @@ func (m *member) stayIfShared(ctx context.Context, peers []string, reason string
 
 	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
 	isShared := err == nil && !slices.ContainsFunc(found, func(f ops.Found) bool {
-		var peer recipelayout.ShardMember
-		_ = json.Unmarshal(f.Data, &peer) // an unreadable peer may be healthy
+		peer, _ := recipelayout.ParseShardMember(f.Data) // an unreadable peer may be healthy
 		// A peer that fails for the same reason has the same fault.
 		return !slices.ContainsFunc(peer.Failing, func(k recipelayout.FailingKey) bool { return k.CannotStart || k.Reason == reason })
 	})

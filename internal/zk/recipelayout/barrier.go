@@ -1,8 +1,10 @@
 package recipelayout
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -34,6 +36,32 @@ const MeetingMissedSuffix = "-zooctl-missed"
 // HaltOnFailureSuffix is appended to a double barrier member's value if the barrier halts at the first failure.
 const HaltOnFailureSuffix = "\nhalts"
 
+// ParseBarrierMember parses the value of a barrier member's znode.
+func ParseBarrierMember(data []byte) (name string, haltsOnFailure bool) {
+	return strings.CutSuffix(string(data), HaltOnFailureSuffix)
+}
+
+// LatchState is the state of a countdown latch.
+type LatchState struct {
+	Hits      int
+	HasMarker bool // the znode that wakes the waiters exists
+}
+
+// ParseLatch turns the children of a latch into its state.
+func ParseLatch(children []string) (s LatchState) {
+	for _, name := range children {
+		if strings.HasPrefix(name, LatchHitPrefix) {
+			s.Hits++
+		}
+		s.HasMarker = s.HasMarker || name == LatchOpen
+	}
+	return s
+}
+
+// IsOpen reports whether waiters pass a latch that opens after n hits. The process that made the last hit may have been
+// killed before it could create the marker.
+func (s LatchState) IsOpen(n int) bool { return s.HasMarker || s.Hits >= n }
+
 // ParseCount parses the value of a latch (the count needed to open it) or a semaphore (its number of
 // permits).
 func ParseCount(data []byte) (n int, ok bool) {
@@ -51,6 +79,24 @@ func ParseMeeting(data []byte) (n int, last int64, ok bool) {
 	n, ok = ParseCount([]byte(a))
 	last, err := strconv.ParseInt(b, 10, 32)
 	return n, last, ok && err == nil && last >= -1
+}
+
+// Arrival is the znode of a process at a meeting.
+type Arrival struct {
+	Name     string
+	Sequence int64
+}
+
+// MeetingWaiters returns the processes among a meeting's children that have not passed yet, in arrival order. last is
+// the result of [ParseMeeting]. The highest sequence number does not count, because the servers may repeat it.
+func MeetingWaiters(children []string, last int64) (waiters []Arrival) {
+	for _, name := range children {
+		if n, ok := ParseMeetingSequence(name); ok && n > last && n < math.MaxInt32 {
+			waiters = append(waiters, Arrival{name, n})
+		}
+	}
+	slices.SortFunc(waiters, func(a, b Arrival) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	return waiters
 }
 
 // ParseMeetingSequence returns the sequence number from a meeting participant's znode name, which has the form

@@ -48,6 +48,8 @@ func TestStatusFollowsTheRulesOfTheRecipes(t *testing.T) {
 	for i, test := range []struct{ name, znodes, want string }{
 		{"the last sequence number of a lock", "~l/a-lock-2147483647=a", "l lock unknown"},
 		{"the number before it", "~l/a-lock-2147483646=a", "l lock held"},
+		{"the last sequence number of a barrier", "m=3␣0 ~m/U1-#1=a ~m/U2-2147483647=b", "m barrier waiting members:[a] waiters:1"},
+		{"a shard key without a lock znode", `~s/members/a={"keys":"k"} ~s/key-1/a-lock-#0 s/key-2/qn-#0`, "s shards active members:[a] keys:1"},
 	} {
 		root := fmt.Sprint("/", i)
 		createZnodes(t, c, root, test.znodes)

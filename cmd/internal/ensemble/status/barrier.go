@@ -3,7 +3,6 @@ package status
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -27,10 +26,10 @@ func (r *reader) readBarrier(path string) *Recipe {
 	names := filterNames(top.Children, recipelayout.IsUUID)
 	if needed, last, isCounting := recipelayout.ParseMeeting(top.Data); isCounting {
 		recipe.Needed = KnownMetric(needed)
-		names = filterNames(top.Children, func(name string) bool {
-			number, ok := recipelayout.ParseMeetingSequence(name)
-			return ok && number > last // members up to last have passed the barrier
-		})
+		names = nil
+		for _, waiter := range recipelayout.MeetingWaiters(top.Children, last) {
+			names = append(names, waiter.Name)
+		}
 	}
 
 	members, read := r.readZnodes(childPaths(path, names), wantValue)
@@ -53,7 +52,8 @@ func (r *reader) readBarrier(path string) *Recipe {
 }
 
 func barrierMemberName(z znode) string {
-	return strings.TrimSuffix(string(z.Data), recipelayout.HaltOnFailureSuffix)
+	name, _ := recipelayout.ParseBarrierMember(z.Data)
+	return name
 }
 
 // readLatch reads a countdown latch that has been counted down at least once.
@@ -64,9 +64,9 @@ func (r *reader) readLatch(path string) *Recipe {
 		return nil
 	}
 
-	hits := len(filterNames(top.Children, func(name string) bool { return strings.HasPrefix(name, recipelayout.LatchHitPrefix) }))
-	recipe := &Recipe{State: Open, Needed: KnownMetric(needed), Hits: KnownMetric(hits)}
-	if hits < needed && !slices.Contains(top.Children, recipelayout.LatchOpen) {
+	latch := recipelayout.ParseLatch(top.Children)
+	recipe := &Recipe{State: Open, Needed: KnownMetric(needed), Hits: KnownMetric(latch.Hits)}
+	if !latch.IsOpen(needed) {
 		recipe.State = Waiting
 		recipe.Since = KnownMetric(creationTime(top.Stat))
 	}

@@ -132,7 +132,9 @@ func (r *reader) readShards(path string) *Recipe {
 	keys, keysRead := r.readZnodes(childPaths(path, filterNames(names, recipelayout.IsShardKey)), wantNames)
 	held := 0
 	for _, key := range keys {
-		if slices.ContainsFunc(key.Children, recipelayout.IsEntry) {
+		clients, ordered := r.orderClients(key.path, key.Children)
+		keysRead = keysRead && ordered
+		if len(clients) > 0 {
 			held++
 		}
 	}
@@ -156,8 +158,7 @@ func (r *reader) failingKeys(path string, members []znode) (keys []FailingKey) {
 
 	members, _ = r.readZnodes(childPaths(path, changed), wantValue) // a failure makes the state unknown
 	for _, z := range members {
-		var member recipelayout.ShardMember
-		_ = json.Unmarshal(z.Data, &member) // an invalid value reports no failures
+		member, _ := recipelayout.ParseShardMember(z.Data) // an invalid value reports no failures
 		for _, f := range member.Failing {
 			since := z.Stat.Modified().Add(-time.Duration(f.Millis) * time.Millisecond).UTC()
 			keys = append(keys, FailingKey{Key: sanitizeName(f.Key), Who: sanitizeName(z.name), Since: since, Reason: sanitizeName(f.Reason)})

@@ -3,9 +3,7 @@ package status
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -44,8 +42,8 @@ func (r *reader) readShardKeys(path string) (keys []ShardKey, isShards bool) {
 	members, _ := r.readChildren(ops.Join(path, recipelayout.ShardMembers), wantValue)
 	byKey := make(map[string]ShardKey)
 	for _, z := range members {
-		var member recipelayout.ShardMember
-		if json.Unmarshal(z.Data, &member) != nil || member.Keys == "" {
+		member, ok := recipelayout.ParseShardMember(z.Data)
+		if !ok {
 			return nil, false
 		}
 		for _, f := range member.Failing {
@@ -78,11 +76,7 @@ func (r *reader) readKeyLocks(paths []string) []ShardKey {
 
 	keys := make([]ShardKey, len(locks))
 	for i, lock := range locks {
-		keys[i].Key = strings.TrimPrefix(lock.name, recipelayout.ShardKeyPrefix)
-		if key, err := url.PathUnescape(keys[i].Key); err == nil {
-			keys[i].Key = key
-		}
-
+		keys[i].Key = recipelayout.ShardKeyOf(lock.name)
 		if holder, isHeld := holders[lock.path]; isHeld {
 			who, _ := recipelayout.ParseRevocation(holder.Data)
 			keys[i].Member = sanitizeName(who)
