@@ -3,7 +3,6 @@ package pool
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -14,22 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// descriptor holds a task's scheduling metadata, without the payload. It is stored as JSON in the znode that
-// moves between waiting/ID and given/WORKER/ID.
-type descriptor struct {
-	Priority int      `json:"priority"`
-	Tags     []string `json:"tags,omitempty"`      // tags that a worker must have to run the task
-	After    []string `json:"after,omitempty"`     // IDs of the tasks that must succeed first
-	Tries    int      `json:"tries"`               // maximum number of attempts
-	Failed   int      `json:"failed,omitempty"`    // number of failed attempts
-	Later    int      `json:"later,omitempty"`     // number of times the command postponed the task
-	Why      string   `json:"why,omitempty"`       // reason for the last failure
-	FailedOn []string `json:"failed_on,omitempty"` // workers on which the task recently failed, oldest first
-	Line     bool     `json:"line,omitempty"`      // the payload is a line of text
-
-	// Since is the zxid of the submission. It is omitted in a new descriptor, whose own czxid is used.
-	Since int64 `json:"since,omitempty"`
-}
+// descriptor holds a task's scheduling metadata, without the payload.
+type descriptor recipelayout.TaskDescriptor
 
 // taskEntry is an unfinished task and the current location of its descriptor.
 type taskEntry struct {
@@ -92,7 +77,9 @@ func (p pool) readDescriptors(ctx context.Context, list []*taskEntry) ([]*taskEn
 
 // load decodes the task's descriptor from its znode. It reports false if this package has not written the znode.
 func (e *taskEntry) load(znode ops.Found) bool {
-	if json.Unmarshal(znode.Data, &e.desc) != nil || e.desc.Tries == 0 {
+	desc, isValid := recipelayout.ParseTaskDescriptor(znode.Data)
+	e.desc = descriptor(desc)
+	if !isValid {
 		return false
 	}
 

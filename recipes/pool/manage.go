@@ -2,7 +2,6 @@ package pool
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"time"
@@ -98,8 +97,8 @@ func (p pool) updateProfile(ctx context.Context, name string, change func(*worke
 			return err
 		}
 
-		var profile workerProfile
-		if err := json.Unmarshal(data, &profile); err != nil {
+		profile, err := parseProfile(data)
+		if err != nil {
 			return err
 		}
 

@@ -2,7 +2,6 @@ package pool
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -93,8 +92,8 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	found, err := c.ReadAll(ctx, p.subpaths(workersDir, names), ops.Want{Data: true})
 	s.Workers = []WorkerStatus{}
 	for i, f := range found {
-		var profile workerProfile
-		if f.Err != nil || json.Unmarshal(f.Data, &profile) != nil {
+		profile, parseErr := parseProfile(f.Data)
+		if f.Err != nil || parseErr != nil {
 			continue // the worker has just exited
 		}
 		s.Workers = append(s.Workers, WorkerStatus{

@@ -3,7 +3,6 @@ package pool
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -278,10 +277,7 @@ func (v *view) readProfile(ctx context.Context, m *workerState) error {
 	m.profileCache.stale.Store(false)
 	data, _, events, err := v.conn.GetW(ctx, v.subpath(workersDir, m.name))
 	if err == nil {
-		m.profile = workerProfile{} // reset first, because false fields are omitted from the JSON
-		if json.Unmarshal(data, &m.profile) != nil {
-			m.profile = workerProfile{} // treat an invalid profile as a worker with no slots, which gets no tasks
-		}
+		m.profile, _ = parseProfile(data) // an invalid profile has no slots, so the worker gets no tasks
 	}
 	return v.markStaleOnEvent(&m.profileCache, events, err)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -88,19 +87,12 @@ type Ending struct {
 	Err error
 }
 
-// workerProfile describes a worker to the dispatcher. It is stored as JSON in workers/WORKER.
-type workerProfile struct {
-	Host  string   `json:"host"`
-	Pid   int      `json:"pid"`
-	Slots int      `json:"slots"`
-	Tags  []string `json:"tags,omitempty"`
-	Drain bool     `json:"drain,omitempty"` // the worker takes no new tasks
+// workerProfile describes a worker to the dispatcher.
+type workerProfile recipelayout.PoolWorker
 
-	// Failing means that tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker. It is
-	// also set, with no slots, while the worker's health check fails.
-	Failing bool `json:"failing,omitempty"`
-
-	Suspect bool `json:"suspect,omitempty"` // several tasks in a row have failed here; see job.Suspect
+func parseProfile(data []byte) (workerProfile, error) {
+	w, err := recipelayout.ParsePoolWorker(data)
+	return workerProfile(w), err
 }
 
 // worker holds the state of one membership in the pool.
@@ -344,8 +336,8 @@ func (w *worker) checkNameUnused(ctx context.Context, name string) error {
 			return err
 		}
 
-		var p workerProfile
-		if err != nil || json.Unmarshal(data, &p) != nil {
+		p, parseErr := parseProfile(data)
+		if err != nil || parseErr != nil {
 			continue
 		}
 		isOtherProcess := p.Host != w.profile.Host || p.Pid != w.profile.Pid
@@ -436,8 +428,7 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 			continue
 		}
 
-		var current workerProfile
-		if json.Unmarshal(data, &current) == nil && current.Drain {
+		if current, _ := parseProfile(data); current.Drain {
 			w.drainedRemotely = w.assignments.close()
 			// The unstarted tasks should not have to wait for the running ones.
 			w.requeueTasks(session.WithoutFence(ctx), func(e *taskEntry) bool { return !e.started() })

@@ -30,7 +30,7 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 
 	var gone, claimed atomic.Int64
 	err = forEachConcurrently(n.entries, func(_ int, e *entry) error {
-		switch err := q.deleteUnclaimed(ctx, e.name, n.delayed[e.name]); {
+		switch err := q.deleteUnclaimed(ctx, e.name, n.Delays[e.name]); {
 		case err == nil:
 			gone.Add(1)
 		case errors.Is(err, ops.ErrNodeExists):

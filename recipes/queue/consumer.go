@@ -206,7 +206,7 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	items = slices.DeleteFunc(items, func(i *Item) bool { return i == nil })
 	for n, name := range names {
 		if !declined[n] { // this consumer or another has claimed it; see dropDeleted
-			c.listing.claimed[name] = true
+			c.listing.Claimed[name] = true
 		}
 		if reserved[n] {
 			c.lastReserved = name

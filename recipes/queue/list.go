@@ -51,10 +51,13 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 		if p, ok := q.layout.priority(e.name); ok {
 			all[i].Priority = &p
 		}
-		if due := n.dueAt(e); time.Until(due) > 0 {
+
+		switch state, due := n.stateOf(e); state {
+		case recipelayout.ItemDelayed:
 			all[i].State, all[i].Until = Delayed, &due
-		} else if n.claimed[e.name] && n.delayed[e.name] == "" {
+		case recipelayout.ItemTaken:
 			all[i].State = Taken
+		case recipelayout.ItemWaiting, recipelayout.ItemElapsed:
 		}
 	}
 

@@ -19,9 +19,8 @@ import (
 
 // listing is the state of a queue as derived from its znode names.
 type listing struct {
-	entries []entry           // the items' znodes, in delivery order
-	claimed map[string]bool   // names of the entries that are claimed by a consumer or hidden by a delay
-	delayed map[string]string // maps an entry's name to the name of its znode under delayed/
+	entries []entry // the items' znodes, in delivery order
+	recipelayout.QueueState
 
 	entriesStat, claimsStat ops.Stat // of the parent znodes
 	deleted                 int      // number of entries that no longer existed at entriesStat; see updateListing
@@ -60,40 +59,30 @@ func (q *Queue) readClaims(ctx context.Context, n *listing) (err error) {
 	delays, delaysErr := q.children(ctx, q.metaPath(recipelayout.QueueDelayed))
 	wg.Wait()
 
-	n.claimed, n.delayed = make(map[string]bool, len(claims)), make(map[string]string, len(delays))
-	for _, name := range claims {
-		n.claimed[name] = true
-	}
-	for _, delayName := range delays {
-		if name, _ := recipelayout.ParseDelay(delayName); name != "" {
-			n.delayed[name] = delayName
-		}
-	}
+	n.QueueState = recipelayout.ParseQueueState(claims, delays)
 	return cmp.Or(err, delaysErr)
 }
 
-// dueAt returns the time at which a delayed entry becomes available, or the zero time if it has no delay.
-func (l *listing) dueAt(e entry) time.Time {
-	if _, due := recipelayout.ParseDelay(l.delayed[e.name]); !due.IsZero() {
-		return due
-	}
-	return e.due
+// stateOf returns the current state of an entry, and its due time if it has one.
+func (l *listing) stateOf(e entry) (recipelayout.ItemState, time.Time) {
+	return l.Item(e.name, e.due, time.Now())
 }
 
 // orphanedDelays returns the entries that were deleted while they were delayed, once the delay has elapsed. A
 // delay hides its entry with a persistent claim, which would otherwise stay forever.
 func (l *listing) orphanedDelays() (orphans []entry) {
-	if len(l.delayed) == 0 {
+	if len(l.Delays) == 0 {
 		return nil
 	}
 
-	delayNames := maps.Clone(l.delayed)
+	delayNames := maps.Clone(l.Delays)
 	for _, e := range l.entries {
 		delete(delayNames, e.name)
 	}
 
 	for name := range delayNames {
-		if e := (entry{name: name}); time.Now().After(l.dueAt(e)) {
+		e := entry{name: name}
+		if _, due := l.stateOf(e); time.Now().After(due) {
 			orphans = append(orphans, e)
 		}
 	}
@@ -128,24 +117,24 @@ func (c *Consumer) refresh(ctx context.Context) error {
 
 	var elapsed []entry
 	for _, e := range n.entries {
-		due := n.dueAt(e)
-		delayed := n.delayed[e.name] != ""
-		switch {
-		case time.Now().Before(due):
+		switch state, due := n.stateOf(e); state {
+		case recipelayout.ItemWaiting:
+			c.picker.add(e)
+		case recipelayout.ItemElapsed:
+			if len(elapsed) < maxInFlight {
+				elapsed = append(elapsed, e)
+				c.picker.add(e)
+			}
+		case recipelayout.ItemDelayed:
 			if c.nextDue.IsZero() || due.Before(c.nextDue) {
 				c.nextDue = due
 			}
-			continue
-		case delayed && len(elapsed) == maxInFlight, !delayed && n.claimed[e.name]:
-			continue
-		case delayed:
-			elapsed = append(elapsed, e)
+		case recipelayout.ItemTaken:
 		}
-		c.picker.add(e)
 	}
 
 	for batch := range slices.Chunk(append(elapsed, n.orphanedDelays()...), maxInFlight) {
-		if err := c.q.endDelays(ctx, batch, n.delayed); err != nil {
+		if err := c.q.endDelays(ctx, batch, n.Delays); err != nil {
 			return err
 		}
 	}

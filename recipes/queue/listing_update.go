@@ -36,7 +36,7 @@ func (q *Queue) updateListing(ctx context.Context, old listing) (listing, error)
 	if err := q.readClaims(ctx, &n); err != nil {
 		return n, err
 	}
-	if ok, err := q.dropDeleted(ctx, &n, old.claimed); ok || err != nil {
+	if ok, err := q.dropDeleted(ctx, &n, old.Claimed); ok || err != nil {
 		return n, err
 	}
 
@@ -56,7 +56,7 @@ func (q *Queue) dropDeleted(ctx context.Context, n *listing, wasClaimed map[stri
 	var paths, front []string
 	for _, e := range n.entries {
 		switch {
-		case n.claimed[e.name]:
+		case n.Claimed[e.name]:
 		case wasClaimed[e.name]:
 			paths = append(paths, q.entryPath(e.name))
 		case len(front) < 2*n.deleted+extraProbes:

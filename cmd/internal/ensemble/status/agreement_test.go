@@ -48,6 +48,8 @@ func TestStatusFollowsTheRulesOfTheRecipes(t *testing.T) {
 	for i, test := range []struct{ name, znodes, want string }{
 		{"the last sequence number of a lock", "~l/a-lock-2147483647=a", "l lock unknown"},
 		{"the number before it", "~l/a-lock-2147483646=a", "l lock held"},
+		{"a claim on an item that is not due", "q/queue-|3FFFFFFFFFF|#1 ~q-zooctl/taken/queue-|3FFFFFFFFFF|#1", "running:0 delayed:1"},
+		{"a claim on an item that is due", "q/queue-|10000000000|#1 ~q-zooctl/taken/queue-|10000000000|#1", "running:1 delayed:0"},
 		{"the last sequence number of a barrier", "m=3␣0 ~m/U1-#1=a ~m/U2-2147483647=b", "m barrier waiting members:[a] waiters:1"},
 		{"a shard key without a lock znode", `~s/members/a={"keys":"k"} ~s/key-1/a-lock-#0 s/key-2/qn-#0`, "s shards active members:[a] keys:1"},
 	} {

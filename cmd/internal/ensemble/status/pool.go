@@ -1,7 +1,6 @@
 package status
 
 import (
-	"encoding/json"
 	"maps"
 	"slices"
 	"time"
@@ -20,9 +19,8 @@ func (r *reader) readPool(path string) *Recipe {
 		Dead:    r.countChildren(ops.Join(path, recipelayout.PoolDead)),
 	}
 	recipe.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), workers, func(z znode) (string, bool) {
-		var profile struct{ Failing bool }
-		_ = json.Unmarshal(z.Data, &profile) // a worker with an invalid value is not reported as failing
-		return recipelayout.WorkerName(z.name), profile.Failing
+		profile, err := recipelayout.ParsePoolWorker(z.Data)
+		return recipelayout.WorkerName(z.name), err == nil && profile.Failing
 	})
 
 	candidates, ok := r.readContenders(ops.Join(path, recipelayout.PoolLeader))
@@ -78,8 +76,8 @@ func (r *reader) readPool(path string) *Recipe {
 
 // wasPostponed reports whether a task's descriptor records an attempt that exited with code 75.
 func wasPostponed(task znode) bool {
-	var descriptor struct{ Later int }
-	return json.Unmarshal(task.Data, &descriptor) == nil && descriptor.Later > 0
+	descriptor, ok := recipelayout.ParseTaskDescriptor(task.Data)
+	return ok && descriptor.Later > 0
 }
 
 // readSubmissions returns a znode for each task whose creation time is the time of its submission. descriptors maps

@@ -122,30 +122,15 @@ type itemsByState struct {
 
 // classifyItems groups items by state, given the names of the claim znodes and delay znodes.
 func classifyItems(items, taken, delays []string, now time.Time) (b itemsByState) {
-	claimed := make(map[string]bool, len(taken))
-	for _, name := range taken {
-		claimed[name] = true
-	}
-
-	ends := make(map[string]time.Time, len(delays))
-	for _, name := range delays {
-		item, due := recipelayout.ParseDelay(name)
-		ends[item] = due
-		delete(claimed, item) // a delayed item is not running; it is claimed only to hide it from kazoo's consumers
-	}
-
+	queue := recipelayout.ParseQueueState(taken, delays)
 	for _, name := range items {
-		due := ends[name]
-		if due.IsZero() {
-			due = recipelayout.CuratorDueTime(name)
-		}
-		switch {
-		case claimed[name]:
+		switch state, due := queue.Item(name, recipelayout.CuratorDueTime(name), now); {
+		case state == recipelayout.ItemTaken:
 			b.claimed = append(b.claimed, name)
+		case state == recipelayout.ItemDelayed:
+			b.delayed++
 		case due.IsZero():
 			b.ready = append(b.ready, name)
-		case due.After(now):
-			b.delayed++
 		default:
 			b.due++
 			b.firstDue = earlier(b.firstDue, due)

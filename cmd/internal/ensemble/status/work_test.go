@@ -24,9 +24,9 @@ func TestPoolTaskAgesFromItsSubmission(t *testing.T) {
 		started, ages           bool
 	}{
 		{"waiting after a failure", "waiting/t", `{"failed":1}`, false, true},
-		{"postponed", "waiting/t", `{"later":1}`, false, true},
+		{"postponed", "waiting/t", `{"tries":3,"later":1}`, false, true},
 		{"assigned", "given/w/t", `{}`, false, true},
-		{"postponed and trying again", "given/w/t", `{"later":1}`, true, true},
+		{"postponed and trying again", "given/w/t", `{"tries":3,"later":1}`, true, true},
 		{"first attempt", "given/w/t", `{}`, true, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
