@@ -16,7 +16,7 @@ import (
 
 // A transaction cannot check a lock znode on another ensemble, so FenceAt uses a callback to verify before each
 // write that the lock is still held.
-func TestWritesCanBeGuardedByALockOnAnotherEnsemble(t *testing.T) {
+func TestWritesCanBeFencedByALockOnAnotherEnsemble(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
@@ -35,7 +35,7 @@ func TestWritesCanBeGuardedByALockOnAnotherEnsemble(t *testing.T) {
 
 // A fenced write is conditional on a lock znode. It behaves like a plain write while that znode exists, and changes
 // nothing after the znode is deleted.
-func TestWritesGuardedByLockFailAfterLockZnodeIsDeleted(t *testing.T) {
+func TestFencedWritesFailAfterLockZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	root := dial(t, servers)

@@ -233,7 +233,7 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 	otherSource := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.mirrorOpts.Source)
 	mustExist := otherSource && !m.once && !m.allowMissing
 	if !m.allowMissing {
-		m.watchOpts.OnEmpty = m.newGuard(a, otherSource).OnEmpty
+		m.watchOpts.OnEmpty = m.newRetainer(a, otherSource).OnEmpty
 	}
 
 	isMissing := func() bool {
@@ -257,20 +257,20 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 	}
 }
 
-// newGuard returns the guard that keeps the files after a data loss.
-func (m *mirrorFlags) newGuard(a *cli.App, otherSource bool) mirror.Guard {
-	guard := mirror.Guard{Top: m.watchOpts.Paths[0], Dir: m.dir, OtherSource: otherSource}
+// newRetainer returns the retainer that keeps the files after a data loss.
+func (m *mirrorFlags) newRetainer(a *cli.App, otherSource bool) mirror.Retainer {
+	retainer := mirror.Retainer{Top: m.watchOpts.Paths[0], Dir: m.dir, OtherSource: otherSource}
 	var warnedAt time.Time
 	if !m.once {
-		guard.OnWait = func() {
-			if time.Since(warnedAt) > time.Minute { // the guard waits again after each reconnect
+		retainer.OnWait = func() {
+			if time.Since(warnedAt) > time.Minute { // the retainer waits again after each reconnect
 				warnedAt = time.Now()
-				a.IO.Warn("the servers have lost the subtree " + guard.Top + ", so " + m.dir + " keeps its files until the znode exists and is not empty; --allow-missing removes them")
+				a.IO.Warn("the servers have lost the subtree " + retainer.Top + ", so " + m.dir + " keeps its files until the znode exists and is not empty; --allow-missing removes them")
 			}
-			sdnotify.Ready("mirroring " + guard.Top) // the kept files are usable
+			sdnotify.Ready("mirroring " + retainer.Top) // the kept files are usable
 		}
 	}
-	return guard
+	return retainer
 }
 
 // printDryRun lists the files that the mirror would change.

@@ -21,36 +21,36 @@ const (
 	dataLostEntry    = "/data-lost" // the files are being kept; later writes could hide the loss from the Pzxid
 )
 
-// Guard keeps a mirror's files while the servers have lost the subtree. The files may be the last copy.
-type Guard struct {
+// Retainer keeps a mirror's files while the servers have lost the subtree. The files may be the last copy.
+type Retainer struct {
 	Top, Dir string
 	// OtherSource means that Dir was mirrored from other servers, whose zxids are not comparable.
 	OtherSource bool
-	// OnWait is called before the guard waits for the subtree. If it is nil, the guard changes no file, and
+	// OnWait is called before the retainer waits for the subtree. If it is nil, the retainer changes no file, and
 	// fails with [ops.ErrNoNode] instead of waiting.
 	OnWait func()
 }
 
 // OnEmpty is a function for [watch.Options.OnEmpty]. After a data loss, it waits until Top has a value or a
 // child again.
-func (g Guard) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
-	if keep, err := g.mustKeepFiles(ctx, c, dataLost); err != nil || !keep {
+func (r Retainer) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
+	if keep, err := r.mustKeepFiles(ctx, c, dataLost); err != nil || !keep {
 		return err
 	}
-	if g.OnWait == nil {
-		return &ops.Error{Op: "mirror", Path: g.Top, Err: errLostSubtree}
+	if r.OnWait == nil {
+		return &ops.Error{Op: "mirror", Path: r.Top, Err: errLostSubtree}
 	}
-	g.OnWait()
+	r.OnWait()
 
 	ctx, cancelWatches := context.WithCancel(ctx)
 	defer cancelWatches()
-	stat, exists, changed, err := c.ExistsW(ctx, g.Top)
+	stat, exists, changed, err := c.ExistsW(ctx, r.Top)
 	var childAdded <-chan ops.Event
 	var names []string
 	if exists {
-		names, stat, childAdded, err = c.ChildrenW(ctx, g.Top)
+		names, stat, childAdded, err = c.ChildrenW(ctx, r.Top)
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return ops.Join(g.Top, name) == "/zookeeper" })
+	names = slices.DeleteFunc(names, func(name string) bool { return ops.Join(r.Top, name) == "/zookeeper" })
 
 	if err == nil && len(names) == 0 && stat.DataLength == 0 {
 		select {
@@ -66,8 +66,8 @@ func (g Guard) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
 var errLostSubtree = errtext.New(ops.ErrNoNode, "%v, or it is empty: the servers have lost data, so the files are kept", ops.ErrNoNode)
 
 // mustKeepFiles reports whether Dir has files from before a data loss, and records the loss in the manifest.
-func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (bool, error) {
-	written := manifestOf(g.Top, g.Dir)
+func (r Retainer) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (bool, error) {
+	written := manifestOf(r.Top, r.Dir)
 	if written == nil {
 		return false, nil
 	}
@@ -84,10 +84,10 @@ func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (b
 	}
 
 	var err error
-	if !dataLost && !g.OtherSource {
-		dataLost, err = c.RolledBack(ctx, g.Top, pzxid)
+	if !dataLost && !r.OtherSource {
+		dataLost, err = c.RolledBack(ctx, r.Top, pzxid)
 	}
-	if !dataLost || g.OnWait == nil {
+	if !dataLost || r.OnWait == nil {
 		return dataLost, err
 	}
 
@@ -100,7 +100,7 @@ func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (b
 
 // recordPzxid records which state of the subtree the directory holds after events, which are nil for the first
 // copy. An empty subtree has no files to protect, and gets no entry. After a full read, recordPzxid also
-// removes the mark that a Guard may have appended.
+// removes the mark that a Retainer may have appended.
 func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 	if m.watcher.IsDenied(m.rootZnode) {
 		return nil

@@ -23,13 +23,13 @@ const (
 // aclTable interns ACLs with reference counting, because most znodes share a handful of ACLs.
 type aclTable struct {
 	ids     map[string]int32 // index into entries, keyed by the encoded ACL
-	entries []*Guard
+	entries []*DecodedACL
 	free    []int32 // unused indices in entries
 }
 
-// Guard is a decoded ACL. The pointer remains valid after its znode is deleted, unlike the ACL's table index,
-// which may be reused.
-type Guard struct {
+// DecodedACL is an entry of the ACL table. The pointer remains valid after its znode is deleted, unlike the ACL's table
+// index, which may be reused.
+type DecodedACL struct {
 	list       []wire.ACL
 	encoded    string
 	worldPerms wire.Perm // permissions granted to world:anyone
@@ -82,7 +82,7 @@ func (a *aclTable) add(key string, list []wire.ACL) int32 {
 }
 
 func (a *aclTable) set(id int32, key string, list []wire.ACL) {
-	e := &Guard{list: list, encoded: key}
+	e := &DecodedACL{list: list, encoded: key}
 	for _, x := range list {
 		if x.Scheme == "world" {
 			e.worldPerms |= x.Perms
@@ -98,7 +98,7 @@ func (a *aclTable) set(id int32, key string, list []wire.ACL) {
 func (a *aclTable) addRef(id int32) { a.entries[id].refs++ }
 
 // String formats the ACL entries.
-func (g *Guard) String() string { return fmt.Sprint(g.list) }
+func (acl *DecodedACL) String() string { return fmt.Sprint(acl.list) }
 
 // release removes a reference.
 func (a *aclTable) release(id int32) {
@@ -121,12 +121,12 @@ func (t *Tree) Allowed(n *Node, perm wire.Perm, who []byte) bool {
 	return t.aclOf(n).Permits(perm, who)
 }
 
-func (t *Tree) aclOf(n *Node) *Guard { return t.acls.entries[n.acl] }
+func (t *Tree) aclOf(n *Node) *DecodedACL { return t.acls.entries[n.acl] }
 
 // Permits reports whether this ACL grants a client at least one of the permissions in perm. The who argument
 // contains the client's encoded [wire.Identities].
-func (g *Guard) Permits(perm wire.Perm, who []byte) bool {
-	if g.worldPerms&perm != 0 {
+func (acl *DecodedACL) Permits(perm wire.Perm, who []byte) bool {
+	if acl.worldPerms&perm != 0 {
 		return true
 	}
 
@@ -140,7 +140,7 @@ func (g *Guard) Permits(perm wire.Perm, who []byte) bool {
 	if slices.ContainsFunc(ids, func(id wire.Identity) bool { return id.Scheme == superScheme }) {
 		return true
 	}
-	return slices.ContainsFunc(g.list, func(a wire.ACL) bool {
+	return slices.ContainsFunc(acl.list, func(a wire.ACL) bool {
 		return a.Perms&perm != 0 && slices.ContainsFunc(ids, func(id wire.Identity) bool { return aclEntryMatches(a, id) })
 	})
 }

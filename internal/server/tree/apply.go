@@ -42,8 +42,8 @@ type Result struct {
 type Change struct {
 	Type   wire.EventType
 	Path   string
-	ACL    *Guard // the znode's ACL
-	Parent *Guard // the parent's ACL, for a creation or deletion
+	ACL    *DecodedACL // the znode's ACL
+	Parent *DecodedACL // the parent's ACL, for a creation or deletion
 }
 
 // Apply applies a transaction and stores its effect, or its error, in res.

@@ -50,7 +50,7 @@ func ensembleOf(a *cli.App, cmd *cobra.Command) ensemble {
 
 func (e ensemble) Gate() (*mutation.Gate, error) { return e.mutations.Gate(e.cmd) }
 
-func (e ensemble) CheckGuards() error {
+func (e ensemble) CheckSafeguards() error {
 	_, err := e.mutations.OpenGate(e.cmd)
 	return err
 }

@@ -22,8 +22,8 @@ type Ensemble interface {
 	MaxValue(ctx context.Context) int
 	// Gate returns the pipeline for modifying znodes on this ensemble. It does not check the safeguards.
 	Gate() (*mutation.Gate, error)
-	// CheckGuards returns an error if a safeguard (--read-only or --protected) forbids writing.
-	CheckGuards() error
+	// CheckSafeguards returns an error if a safeguard (--read-only or --protected) forbids writing.
+	CheckSafeguards() error
 }
 
 // Names resolves the ensemble and file names in command arguments.

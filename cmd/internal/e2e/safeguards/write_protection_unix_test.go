@@ -159,10 +159,10 @@ func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 	files, _ := filepath.Glob(cmdDir + "znode/*.go")
 	more, _ := filepath.Glob(cmdDir + "browse/*.go")
 
-	guarded := make(map[string]bool) // source files that may write directly, because App.Begin enforces write protection for them
+	isChecked := make(map[string]bool) // source files that may write directly, because App.Begin enforces write protection for them
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		file := cmdDir + "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
-		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
+		isChecked[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
 	})
 
 	calls := 0
@@ -184,7 +184,7 @@ func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 			}
 
 			calls++
-			if !guarded[name] {
+			if !isChecked[name] {
 				t.Errorf("%s calls %s: make the change through a mutation.Gate named g", name, method.Sel.Name)
 			}
 		}

@@ -88,7 +88,7 @@ func (r *Resolver) baseEnvironment(t *Target) environment {
 	if r.PromptDir != nil {
 		env.set(EnvPromptDir, r.PromptDir())
 	}
-	for _, safeguard := range r.GuardEnvironment(t) {
+	for _, safeguard := range r.SafeguardEnvironment(t) {
 		name, value, _ := strings.Cut(safeguard, "=")
 		env.set(name, value)
 	}

@@ -11,10 +11,10 @@ import (
 // only the servers. Each line is "read-only" or "protected", a space, and a connection string.
 const envSafeguards = "ZOOCTL_GUARDS"
 
-// GuardEnvironment returns the environment variables that apply this invocation's safeguards (--read-only,
+// SafeguardEnvironment returns the environment variables that apply this invocation's safeguards (--read-only,
 // --protected) to a child that uses t. The user's confirmation also covers children, because they cannot
 // prompt while a job runs.
-func (r *Resolver) GuardEnvironment(t *Target) []string {
+func (r *Resolver) SafeguardEnvironment(t *Target) []string {
 	if r.ReadOnly {
 		return []string{VariableOf("read-only") + "=true"}
 	}

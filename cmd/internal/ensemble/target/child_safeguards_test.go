@@ -12,7 +12,7 @@ import (
 // nestedResolver returns the Resolver of a command that runs under a command on the target outer.
 func nestedResolver(r *Resolver, outer *Target) *Resolver {
 	env := make(map[string]string)
-	for _, entry := range r.GuardEnvironment(outer) {
+	for _, entry := range r.SafeguardEnvironment(outer) {
 		name, value, _ := strings.Cut(entry, "=")
 		env[name] = value
 	}

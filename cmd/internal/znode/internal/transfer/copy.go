@@ -154,7 +154,7 @@ func checkWritable(s location.Location) error {
 	case s.Disk != "":
 		return s.UsageErrorf("cannot write to disk:DIR, which is the data directory of a ZooKeeper server: %s", copyFromDisk.With(s.Disk))
 	case s.Znode:
-		return s.Ensemble.CheckGuards()
+		return s.Ensemble.CheckSafeguards()
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ type ensemble struct {
 
 func (e *ensemble) Conn(context.Context) (*ops.Conn, error) { return e.conn, nil }
 func (e *ensemble) MaxValue(context.Context) int            { return ops.MaxRequest }
-func (e *ensemble) CheckGuards() error                      { return nil }
+func (e *ensemble) CheckSafeguards() error                  { return nil }
 func (e *ensemble) DiskSide(string) (_, _ string, ok bool)  { return "", "", false }
 
 func (e *ensemble) Gate() (*mutation.Gate, error) {
