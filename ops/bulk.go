@@ -14,7 +14,7 @@ type Want struct {
 	Data     bool // implies Stat
 	Children bool // child names, unsorted
 
-	HideKeepers bool // omit placeholder znodes, as in [ScanOptions]; used only by [Conn.ReadAll]
+	HidePlaceholders bool // omit placeholder znodes, as in [ScanOptions]; used only by [Conn.ReadAll]
 }
 
 // Found is the result of reading one znode with [Conn.ReadAll].
@@ -31,7 +31,7 @@ type Found struct {
 func (c *Conn) ReadAll(ctx context.Context, paths []string, want Want) ([]Found, error) {
 	r := bulkReader{c: c}
 	return readPaced(ctx, paths, func(some []*Visit) error {
-		if err := r.read(ctx, some, want); err != nil || !want.HideKeepers {
+		if err := r.read(ctx, some, want); err != nil || !want.HidePlaceholders {
 			return err
 		}
 		return r.hidePlaceholders(ctx, some)

@@ -21,10 +21,10 @@ type ScanOptions struct {
 	// keeps only a few batches of values in memory.
 	RootsOnly bool
 
-	// HideKeepers omits placeholder ("keeper") znodes from the results and from Stat.NumChildren. A
+	// HidePlaceholders omits placeholder znodes from the results and from Stat.NumChildren. A
 	// placeholder is a child named zooctl_keep__2147483647. It stops the servers from deleting a lock's
 	// container znode once that holds a value. The name is unrelated to ClickHouse Keeper.
-	HideKeepers bool
+	HidePlaceholders bool
 }
 
 // Visit is one znode yielded by a scan. If Err is set, the znode exists but could not be read.
@@ -262,7 +262,7 @@ func (s *scan) readAhead(ctx context.Context) error {
 		return err
 	}
 	filled, err := s.readZnodes(ctx, all)
-	if err == nil && s.opts.HideKeepers {
+	if err == nil && s.opts.HidePlaceholders {
 		err = s.reader.hidePlaceholders(ctx, filled)
 	}
 	if err != nil {

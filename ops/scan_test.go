@@ -113,7 +113,7 @@ func TestScanAllYieldsWhatScanYieldsForEachRoot(t *testing.T) {
 		"repeated": {"/app", "/app", "/app/z", "/app/z"},
 		"nested":   {"/app/a/b", "/app", "/app/a", "/app/a/b"},
 	} {
-		for _, opts := range []ops.ScanOptions{{}, {Stat: true, Depth: 1}, {Data: true, ACL: true, HideKeepers: true}} {
+		for _, opts := range []ops.ScanOptions{{}, {Stat: true, Depth: 1}, {Data: true, ACL: true, HidePlaceholders: true}} {
 			var want []string
 			for _, root := range roots {
 				want = append(want, describeScan(c.Scan(ctx, root, opts))...)

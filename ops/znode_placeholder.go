@@ -37,10 +37,10 @@ func (r bulkReader) hidePlaceholders(ctx context.Context, all []*Visit) error {
 	return nil
 }
 
-// MultiWithKeepers is like [Conn.Multi], but can delete a znode whose only child is a placeholder (a
-// "keeper"; see [ScanOptions.HideKeepers]). The placeholder is deleted in the same transaction. Indexes in
+// MultiWithPlaceholders is like [Conn.Multi], but can delete a znode whose only child is a placeholder (see
+// [ScanOptions.HidePlaceholders]). The placeholder is deleted in the same transaction. Indexes in
 // results and errors refer to txn.
-func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]OpResult, error) {
+func (c *Conn) MultiWithPlaceholders(ctx context.Context, txn []Op) ([]OpResult, error) {
 	sent, added := txn, make([]bool, len(txn))
 	for {
 		results, err := c.Multi(ctx, sent)
@@ -51,8 +51,8 @@ func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]OpResult, erro
 
 		at := refused.Index
 		if sent[at].Op == wire.OpDelete && errors.Is(err, ErrNotEmpty) && !added[at] && (at == 0 || !added[at-1]) {
-			keeper := DeleteOp(Join(sent[at].Path, recipelayout.Placeholder), Any)
-			sent, added = slices.Insert(slices.Clone(sent), at, keeper), slices.Insert(added, at, true)
+			deletion := DeleteOp(Join(sent[at].Path, recipelayout.Placeholder), Any)
+			sent, added = slices.Insert(slices.Clone(sent), at, deletion), slices.Insert(added, at, true)
 			continue
 		}
 
@@ -78,7 +78,7 @@ func withoutPlaceholderOps[T any](all []T, added []bool) []T {
 // deleteWithPlaceholder retries a delete that failed with ErrNotEmpty. It succeeds if the only child is a
 // placeholder.
 func (c *Conn) deleteWithPlaceholder(ctx context.Context, path string, version int32) error {
-	_, err := c.MultiWithKeepers(ctx, []Op{DeleteOp(path, version)})
+	_, err := c.MultiWithPlaceholders(ctx, []Op{DeleteOp(path, version)})
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		return refused.Err
 	}

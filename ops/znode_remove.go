@@ -32,7 +32,7 @@ const maxRemoveAttempts = 5
 // Remove deletes a znode or, with opts.Recursive, a subtree. It returns the number of deleted znodes, even on
 // error. If some znodes cannot be deleted, it deletes the rest and returns [Failures]. A recursive Remove
 // deletes while it scans, so it needs little memory, and it resumes after a connection loss. A znode whose
-// only child is a placeholder (see [ScanOptions.HideKeepers]) counts as empty.
+// only child is a placeholder (see [ScanOptions.HidePlaceholders]) counts as empty.
 func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int, error) {
 	if fullPath := addChroot(c.cfg.Chroot, path); !opts.NoPreserveRoot && (fullPath == "/" || (Parent(fullPath) == "/" && c.IsReserved(path))) {
 		return 0, wrapError("rm", path, ErrPreserved)
@@ -131,7 +131,7 @@ func (c *Conn) explainNotEmpty(ctx context.Context, path string, err error) erro
 
 // DeleteUnchanged deletes the znodes in entries, in reverse order, unless they have changed since they were
 // read. It returns the number of deleted znodes, and [Failures] if any remain. Placeholders (see
-// [ScanOptions.HideKeepers]) are deleted with their parents.
+// [ScanOptions.HidePlaceholders]) are deleted with their parents.
 //
 // Servers compare only versions, and a recreated znode starts at version 0 again. To detect that,
 // DeleteUnchanged rereads the czxids shortly before each transaction.

@@ -29,7 +29,7 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 
 	var all []ops.Entry
 	// Some servers show the Stat of an unreadable znode, so only reading the data finds them all.
-	for n, err := range withProgress(i.conn.Scan(ctx, i.root, ops.ScanOptions{Data: true, HideKeepers: true}), i.Progress, "read") {
+	for n, err := range withProgress(i.conn.Scan(ctx, i.root, ops.ScanOptions{Data: true, HidePlaceholders: true}), i.Progress, "read") {
 		if errors.Is(err, ops.ErrNoNode) {
 			break
 		} else if err != nil {

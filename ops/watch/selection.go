@@ -33,7 +33,7 @@ type target struct {
 // servers.
 func newSelection(opts *Options) (selection, error) {
 	s := selection{recursive: opts.Recursive}
-	s.hidePlaceholders = opts.HideKeepers && !recipelayout.MentionsPlaceholder(slices.Concat(opts.Paths, opts.Patterns)...)
+	s.hidePlaceholders = opts.HidePlaceholders && !recipelayout.MentionsPlaceholder(slices.Concat(opts.Paths, opts.Patterns)...)
 
 	for _, text := range opts.Ignore {
 		p, err := pattern.ParseSubtrees(text)
@@ -184,7 +184,7 @@ func (w *Watcher) filterEvents(events []Event) []Event {
 }
 
 // countsHiddenPlaceholder reports whether stat.NumChildren includes a [recipelayout.Placeholder] znode that
-// Options.HideKeepers should hide.
+// Options.HidePlaceholders should hide.
 func (w *Watcher) countsHiddenPlaceholder(path string, stat ops.Stat) bool {
 	n := w.nodes[path]
 	switch {

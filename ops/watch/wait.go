@@ -41,7 +41,7 @@ type WaitOptions struct {
 // fails if the conditions may hold only because the servers have lost znodes, as in a restore from a backup.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	values := slices.ContainsFunc(opts.All, Condition.Valued)
-	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: opts.OnMessage})
+	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HidePlaceholders: true, OnMessage: opts.OnMessage})
 	if err != nil {
 		return opts.timeoutError(ctx, err, "")
 	}

@@ -16,7 +16,7 @@ type patternState struct {
 
 func newPatternState(text string) *patternState {
 	// Open has already validated the pattern.
-	s, _ := newSelection(&Options{Patterns: []string{text}, HideKeepers: true})
+	s, _ := newSelection(&Options{Patterns: []string{text}, HidePlaceholders: true})
 	return &patternState{pattern.Plain(text), s, make(map[string]bool), make(map[string]string)}
 }
 

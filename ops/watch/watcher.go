@@ -47,9 +47,9 @@ type Options struct {
 	Ignore []string
 	// Children enables [Children] events for a recursive watch.
 	Children bool
-	// HideKeepers hides placeholder znodes, as in [ops.ScanOptions], unless a path or pattern names them
+	// HidePlaceholders hides placeholder znodes, as in [ops.ScanOptions], unless a path or pattern names them
 	// explicitly.
-	HideKeepers bool
+	HidePlaceholders bool
 	// OnEmpty, if set, is called when a full read finds that a path is missing, or has neither a value nor
 	// children. A full read happens at the start and after each reconnect. dataLost is true if the servers are
 	// known to have lost data since the previous one. If OnEmpty fails, the read is discarded;

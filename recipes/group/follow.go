@@ -25,7 +25,7 @@ type Change struct {
 // program uses elsewhere.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(string)) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, NoRotation: true, HideKeepers: true, OnMessage: onMessage})
+		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, NoRotation: true, HidePlaceholders: true, OnMessage: onMessage})
 		if err != nil {
 			yield(Change{}, err)
 			return

@@ -114,7 +114,7 @@ func (p pool) listAssigned(ctx context.Context) ([]*taskEntry, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := p.conn.ReadAll(ctx, p.subpaths(assignedDir, names), ops.Want{Children: true, HideKeepers: true})
+	found, err := p.conn.ReadAll(ctx, p.subpaths(assignedDir, names), ops.Want{Children: true, HidePlaceholders: true})
 	var list []*taskEntry
 	for i, f := range found {
 		list = append(list, newEntries(names[i], f.Children)...)

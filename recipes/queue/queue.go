@@ -237,7 +237,7 @@ func (q *Queue) childrenAndStat(ctx context.Context, dir string) (names []string
 
 // countChildren returns the number of names that children would return, without listing them.
 func (q *Queue) countChildren(ctx context.Context, dir string) (int, error) {
-	found, err := q.conn.ReadAll(ctx, []string{dir}, ops.Want{Stat: true, HideKeepers: true})
+	found, err := q.conn.ReadAll(ctx, []string{dir}, ops.Want{Stat: true, HidePlaceholders: true})
 	if err != nil {
 		return 0, err
 	}

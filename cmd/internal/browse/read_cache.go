@@ -112,7 +112,7 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 		return nil, old, err
 	}
 
-	found, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
+	found, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HidePlaceholders: true})
 	if err != nil {
 		return nil, old, err
 	}

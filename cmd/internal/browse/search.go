@@ -106,7 +106,7 @@ func (p *page) scan(ctx context.Context, f func(path string) bool) error {
 		return err
 	}
 
-	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{HideKeepers: true}) {
+	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{HidePlaceholders: true}) {
 		if err != nil {
 			return err
 		}

@@ -199,7 +199,7 @@ const fewSuggestions = 50
 // session.
 func readChildCounts(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found, error) {
 	if len(paths) > fewSuggestions {
-		return conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
+		return conn.ReadAll(ctx, paths, ops.Want{Stat: true, HidePlaceholders: true})
 	}
 
 	all := slices.Clone(paths)

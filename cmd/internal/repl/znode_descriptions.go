@@ -76,11 +76,11 @@ func (cc *childCache) fetchDescriptions(s *listSession, cache *descriptions, pat
 	}
 }
 
-// readStats reads Stats whose child counts exclude placeholder znodes. HideKeepers looks for those in a second round
-// trip, which would delay Tab.
+// readStats reads Stats whose child counts exclude placeholder znodes. HidePlaceholders looks for those in a second
+// round trip, which would delay Tab.
 func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found, error) {
 	if len(paths) > maxPipelined {
-		return conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
+		return conn.ReadAll(ctx, paths, ops.Want{Stat: true, HidePlaceholders: true})
 	}
 
 	all := slices.Clone(paths)

@@ -119,7 +119,7 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	}
 
 	return interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
-		tasks, err := conn.ReadAll(ctx, []string{ops.Join(path, recipelayout.PoolTasks)}, ops.Want{Stat: true, HideKeepers: true})
+		tasks, err := conn.ReadAll(ctx, []string{ops.Join(path, recipelayout.PoolTasks)}, ops.Want{Stat: true, HidePlaceholders: true})
 		return err == nil && tasks[0].Err == nil && tasks[0].Stat.NumChildren == 0
 	})
 }

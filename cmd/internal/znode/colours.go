@@ -66,7 +66,7 @@ func addStats(ctx context.Context, conn *ops.Conn, all []ops.Entry) error {
 		paths[i] = e.Path
 	}
 
-	stats, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
+	stats, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HidePlaceholders: true})
 	for i := range stats {
 		all[i].Stat = &stats[i].Stat
 	}

@@ -105,7 +105,7 @@ func (f *duFlags) printBySubtree(ctx context.Context, a *cli.App, conn *ops.Conn
 func (f *duFlags) printByPattern(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string) error {
 	var failures ops.Failures
 	roots, ancestor := pathstats.DisjointRoots(paths)
-	visits := find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures)
+	visits := find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HidePlaceholders: true}, &failures)
 	all, err := pathstats.UsageByPattern(visits, ancestor, f.depth)
 	if err != nil {
 		return err

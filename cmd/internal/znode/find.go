@@ -119,7 +119,7 @@ func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 
 	return withExpandedPaths(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
 		var failures ops.Failures
-		found := limitRows(f.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: f.long, HideKeepers: true}, &failures))
+		found := limitRows(f.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: f.long, HidePlaceholders: true}, &failures))
 		switch {
 		case argv != nil:
 			err = runForEach(a, cmd, conn, argv, found, &failures)

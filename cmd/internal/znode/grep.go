@@ -61,7 +61,7 @@ Exit codes:
 				var failures ops.Failures
 				noLines := g.pathsOnly || g.withoutMatch || g.count || g.silent
 				values := decompressor{transformer: valueTransformer{compression: g.encoding, rawOutput: noLines || isRawOutput(a)}, failures: &failures}
-				err := g.print(a, &s, values.decompressAll(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HideKeepers: true}, &failures)), &failures)
+				err := g.print(a, &s, values.decompressAll(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HidePlaceholders: true}, &failures)), &failures)
 
 				if warning := values.warning(); warning != "" && !(s.Selected && g.silent) {
 					a.IO.Notice("grep: " + warning)

@@ -151,7 +151,7 @@ func (f *lsFlags) rows(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 }
 
 func (f *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
-	opts := ops.ScanOptions{Stat: f.long || sortOrders[f.order] != nil, Depth: 1, HideKeepers: true}
+	opts := ops.ScanOptions{Stat: f.long || sortOrders[f.order] != nil, Depth: 1, HidePlaceholders: true}
 	if f.listSelf {
 		var roots find.Filter
 		roots.MaxDepth(0)

@@ -99,7 +99,7 @@ Exit codes:
 			m.watchOpts.Paths = []string{a.Shell.Path(args[0])}
 			m.watchOpts.Recursive = true
 			m.watchOpts.Values = true
-			m.watchOpts.HideKeepers = true
+			m.watchOpts.HidePlaceholders = true
 			m.watchOpts.Initial = argv != nil
 			return m.run(a, cmd)
 		},

@@ -61,7 +61,7 @@ JSON output is nested like the tree, and does not truncate values. For a glob pa
 				return cli.UsageErrorf(cmd, "--depth must not be negative")
 			}
 
-			opts.Stat, opts.HideKeepers = opts.Stat || opts.withUnits, true
+			opts.Stat, opts.HidePlaceholders = opts.Stat || opts.withUnits, true
 			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfRequested(ctx, cmd, conn); err != nil {
 					return err

@@ -70,7 +70,7 @@ Exit codes:
 
 			w.paths = a.Shell.Paths(paths)
 			w.patterns = patternsOf(a, paths)
-			w.opts.HideKeepers = true
+			w.opts.HidePlaceholders = true
 			for i, text := range w.opts.Ignore {
 				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {
 					return cli.UsageErrorf(cmd, "--ignore: %v", err)

@@ -150,10 +150,10 @@ func (f *Filter) addComparison(comparison string, number func(*ops.Stat) int64) 
 
 // Find yields the znodes at and below roots that satisfy all conditions. In addition to opts, it reads any
 // metadata that the conditions need. If a condition explicitly names placeholder znodes (see
-// [ops.ScanOptions]), they are included even with opts.HideKeepers.
+// [ops.ScanOptions]), they are included even with opts.HidePlaceholders.
 func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	opts.Stat = opts.Stat || f.selfOrAnyExcluded(func(f *Filter) bool { return len(f.statConditions) > 0 })
-	opts.HideKeepers = opts.HideKeepers && !recipelayout.MentionsPlaceholder(f.selectors...)
+	opts.HidePlaceholders = opts.HidePlaceholders && !recipelayout.MentionsPlaceholder(f.selectors...)
 	if f.maxDepth != nil {
 		opts.Depth = max(1, *f.maxDepth) // 0 would mean no limit
 	}

@@ -20,7 +20,7 @@ type Usage struct {
 func Usages(ctx context.Context, conn *ops.Conn, roots []string, depth int, failures *ops.Failures) ([]Usage, error) {
 	var all []Usage
 	var open []int // indexes in all of the subtrees that contain the current znode
-	for v, err := range Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, failures) {
+	for v, err := range Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HidePlaceholders: true}, failures) {
 		if err != nil {
 			return nil, err
 		}

@@ -68,8 +68,8 @@ type Mirror struct {
 }
 
 // New creates dir if necessary and synchronizes it with the subtree at top. w must watch that subtree
-// recursively and with values. With [watch.Options.HideKeepers], a znode whose only child is a placeholder is a file.
-// The placeholder itself is never copied.
+// recursively and with values. With [watch.Options.HidePlaceholders], a znode whose only child is a placeholder is a
+// file. The placeholder itself is never copied.
 func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	if err := opts.checkExists(w, top, dir); err != nil {
 		return nil, err

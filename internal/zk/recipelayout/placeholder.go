@@ -16,7 +16,7 @@ import (
 // included in copies, and in the Stat that the servers return.
 //
 // A user can add a placeholder below any recipe. A recipe that accepts children of any name must therefore pass its
-// listings through [WithoutPlaceholders], and read its child counts with the HideKeepers option of package ops.
+// listings through [WithoutPlaceholders], and read its child counts with the HidePlaceholders option of package ops.
 const Placeholder = "zooctl_keep__2147483647"
 
 // IsPlaceholder reports whether the last component of path, which may be a bare name, is [Placeholder].

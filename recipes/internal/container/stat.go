@@ -10,7 +10,7 @@ import (
 )
 
 // Stats returns the Stats of dirs, with child counts that exclude a placeholder. The Stat of a missing znode is zero.
-// Unlike a read with [ops.Want.HideKeepers], it takes only one round trip.
+// Unlike a read with [ops.Want.HidePlaceholders], it takes only one round trip.
 func Stats(ctx context.Context, c *ops.Conn, dirs ...string) ([]ops.Stat, error) {
 	paths := slices.Clone(dirs)
 	for _, dir := range dirs {

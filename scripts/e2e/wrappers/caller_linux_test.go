@@ -314,8 +314,8 @@ func TestQueueWorkerDoesNotResumeCommandSuspendedBySigstop(t *testing.T) {
 
 	job, err := strconv.Atoi(strings.TrimSpace(f.read("pid")))
 	require.NoError(f.t, err)
-	keeper := testproc.Parent(t, job)
-	watchdog := testproc.Parent(t, keeper)
+	subreaper := testproc.Parent(t, job)
+	watchdog := testproc.Parent(t, subreaper)
 
 	stop := func(pid int) {
 		f.until("the process to be suspended", func() bool { return syscall.Kill(pid, syscall.SIGSTOP) == nil && testproc.IsStopped(pid) })
@@ -331,11 +331,11 @@ func TestQueueWorkerDoesNotResumeCommandSuspendedBySigstop(t *testing.T) {
 	time.Sleep(time.Second) // just after startup, zooctl assumes that a suspended job is waiting for terminal input
 
 	stop(job)
-	for range 6 { // repeat, because the worker's check of the keeper races with the resumed watchdog
+	for range 6 { // repeat, because the worker's check of the subreaper races with the resumed watchdog
 		stop(watchdog)
-		require.NoError(f.t, syscall.Kill(keeper, syscall.SIGSTOP))
+		require.NoError(f.t, syscall.Kill(subreaper, syscall.SIGSTOP))
 		awaitContinued(watchdog)
-		awaitContinued(keeper)
+		awaitContinued(subreaper)
 		require.True(t, testproc.IsStopped(job), "the job must stay suspended")
 	}
 }

@@ -31,7 +31,7 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (targets
 		}
 
 		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, r.roots)
-		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true, HideKeepers: true})
+		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true, HidePlaceholders: true})
 		if err != nil {
 			return err
 		}

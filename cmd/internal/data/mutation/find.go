@@ -75,7 +75,7 @@ func selectForDeletion(ctx context.Context, conn *ops.Conn, patterns []string, f
 		return nil, nil, err
 	}
 
-	targets, err := collectDeletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
+	targets, err := collectDeletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HidePlaceholders: true}, &failures))
 	return targets, failures, err
 }
 

@@ -29,7 +29,7 @@ var errNotSaved = errors.New("the old value is not saved without a terminal")
 // sendFunc sends the writes of a transaction.
 type sendFunc func(context.Context, *ops.Conn, []wire.MultiOp) error
 
-// Multi applies all writes or none. See [ops.Conn.MultiWithKeepers].
+// Multi applies all writes or none. See [ops.Conn.MultiWithPlaceholders].
 func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err error) {
 	t := &transaction{writes: writes}
 	t.draft = &journal.Draft{}
@@ -37,7 +37,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	t.promptDescription = fmt.Sprintf("applies %d operations to %s in %s", len(writes), listPaths(distinct(pathsOf(writes)), maxPromptPaths), g.Ensemble)
 
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
-		results, err = conn.MultiWithKeepers(ctx, writes)
+		results, err = conn.MultiWithPlaceholders(ctx, writes)
 		return err
 	})
 	if !slices.ContainsFunc(writes, isSequential) || (err != nil && !errors.Is(err, ops.ErrOutcomeUnknown)) {

@@ -51,16 +51,16 @@ func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 func TestPrefetchChangesNoCountAndNoError(t *testing.T) {
 	t.Parallel()
 	direct, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
-	const keeper = "/" + recipelayout.Placeholder
+	const placeholder = "/" + recipelayout.Placeholder
 
-	created := []string{"/leaf", "/flat", "/flat/a", "/flat" + keeper, "/denied", "/part", "/part/denied", "/part/denied/a", "/wide", "/wide/a"}
+	created := []string{"/leaf", "/flat", "/flat/a", "/flat" + placeholder, "/denied", "/part", "/part/denied", "/part/denied/a", "/wide", "/wide/a"}
 	for i := range maxPrefetchedZnodes {
 		created = append(created, fmt.Sprint("/wide/a/", i))
 	}
 	paths := []string{"/leaf", "/none", "/flat", "/denied", "relative", "/part", "/wide", "/flat", "/n0/a"}
 	for i := range maxPathsWithoutPrefetch {
 		root := fmt.Sprint("/n", i)
-		created = append(created, root, root+keeper, root+"/a", root+"/a"+keeper, root+"/a/b")
+		created = append(created, root, root+placeholder, root+"/a", root+"/a"+placeholder, root+"/a/b")
 		paths = append(paths, root)
 	}
 

@@ -30,7 +30,7 @@ type finder struct {
 // walk finds the candidates in the subtree at root.
 func (f *finder) walk(ctx context.Context, root string) error {
 	groups := newGroupFinder(f.conn)
-	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{HideKeepers: true}, f.childrenToVisit) {
+	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{HidePlaceholders: true}, f.childrenToVisit) {
 		if err != nil {
 			return err
 		}

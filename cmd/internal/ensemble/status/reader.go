@@ -74,8 +74,8 @@ func (r *reader) readZnode(path string, want ops.Want) (z znode, ok bool) {
 var (
 	wantStat  = ops.Want{Stat: true}
 	wantValue = ops.Want{Data: true}
-	wantNames = ops.Want{Children: true, HideKeepers: true}
-	wantCount = ops.Want{Stat: true, HideKeepers: true}
+	wantNames = ops.Want{Children: true, HidePlaceholders: true}
+	wantCount = ops.Want{Stat: true, HidePlaceholders: true}
 )
 
 // listChildren returns the names of a znode's children, unsorted.

@@ -28,7 +28,7 @@ func ofZnode(conn *ops.Conn, kind recipelayout.Kind, path string, describe func(
 
 // countChildren returns the number of a znode's children, without a placeholder.
 func countChildren(ctx context.Context, conn *ops.Conn, path string) (int, error) {
-	found, err := conn.ReadAll(ctx, []string{path}, ops.Want{Stat: true, HideKeepers: true})
+	found, err := conn.ReadAll(ctx, []string{path}, ops.Want{Stat: true, HidePlaceholders: true})
 	if err != nil {
 		return 0, err
 	}

@@ -63,7 +63,7 @@ func startSubreaper(job Job) (*subreaper, error) {
 	k := &subreaper{
 		memory:      memory,
 		shared:      (*sharedState)(unsafe.Pointer(&memory[0])),
-		pipe:        os.NewFile(uintptr(ends[0]), "keeper"),
+		pipe:        os.NewFile(uintptr(ends[0]), "subreaper"),
 		pipeWriteFD: ends[1],
 		events:      make(chan subreaperEvent, 1),
 	}

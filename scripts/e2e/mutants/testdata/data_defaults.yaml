@@ -142,8 +142,8 @@
 
 - promise: A mirror hides placeholders.
   file: cmd/internal/znode/mirror.go
-  old: 'm.watchOpts.HideKeepers = true'
-  new: 'm.watchOpts.HideKeepers = false'
+  old: 'm.watchOpts.HidePlaceholders = true'
+  new: 'm.watchOpts.HidePlaceholders = false'
   package: ./cmd/internal/znode
   test: TestScript/cli/mirror_placeholder
 

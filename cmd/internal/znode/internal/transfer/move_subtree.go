@@ -109,7 +109,7 @@ func findExtraZnode(ctx context.Context, conn *ops.Conn, root string, source bac
 		own[relative(n.Path, source.Root())] = true
 	}
 
-	for v, err := range conn.Scan(ctx, root, ops.ScanOptions{HideKeepers: true}) {
+	for v, err := range conn.Scan(ctx, root, ops.ScanOptions{HidePlaceholders: true}) {
 		if err != nil {
 			return "", err
 		}
