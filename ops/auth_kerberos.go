@@ -55,9 +55,9 @@ func (k *Kerberos) client(ctx context.Context, warn func(string)) *kerberos.Clie
 
 var errMultipleSASLIdentities = errors.New("a session can have only one SASL identity: use either Kerberos or a SASL password")
 
-// fetchTicket obtains the service ticket for the attempt's server, waiting at most limit. It runs before the
+// fetchKerberosTicket obtains the service ticket for the attempt's server, waiting at most limit. It runs before the
 // connect request, so that the session is not stuck, unauthenticated, on a server while the KDC is slow.
-func (a *connectAttempt) fetchTicket(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
+func (a *connectAttempt) fetchKerberosTicket(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
 	if client == nil {
 		return nil
 	}
@@ -97,8 +97,8 @@ func isKerberosError(err error) bool {
 	return ok
 }
 
-// renewTickets keeps the service tickets for all servers valid for the lifetime of the session.
-func (c *Conn) renewTickets() {
+// renewKerberosTickets keeps the service tickets for all servers valid for the lifetime of the session.
+func (c *Conn) renewKerberosTickets() {
 	hosts := func() (all []string) {
 		for _, server := range c.servers() {
 			all = append(all, hostOf(server))

@@ -229,7 +229,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	}
 
 	if c.kerberos != nil {
-		c.wg.Go(c.renewTickets)
+		c.wg.Go(c.renewKerberosTickets)
 	}
 	c.wg.Go(c.recheckWatchesPeriodically)
 	return c, nil

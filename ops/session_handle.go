@@ -133,7 +133,7 @@ func (s SessionHandle) closeOnServer(ctx context.Context, server string, login *
 
 	hello := wire.ConnectRequest{Timeout: int32(s.Timeout.Milliseconds()), SessionID: s.Session, Password: s.Password}
 	a := &connectAttempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
-	_ = a.fetchTicket(ctx, login, closeAttemptTimeout/2) // most servers allow closing a session without a login
+	_ = a.fetchKerberosTicket(ctx, login, closeAttemptTimeout/2) // most servers allow closing a session without a login
 	if err := a.handshake(&hello, s.SASL); isClosedByPeer(err) {
 		return errClosedByServer
 	} else if err != nil {

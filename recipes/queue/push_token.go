@@ -26,7 +26,7 @@ type pushToken struct {
 }
 
 const (
-	tokenPrefix = "ticket-"
+	tokenPrefix = "ticket-" // a stored name, unrelated to the consumers' tickets
 	// Tokens left behind by killed producers are deleted after tokenLifetime. A producer accepts a missing
 	// token as proof of its push only for the much shorter tokenTrustPeriod.
 	tokenLifetime    = 24 * time.Hour

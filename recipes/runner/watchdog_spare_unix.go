@@ -64,7 +64,7 @@ func (s *spareWatchdog) claim(handle string) *watchdogProcess {
 	if err != nil {
 		return nil
 	}
-	if !g.canTakeJob() || g.send(watchdog.Request{Kind: watchdog.SetSessionHandle, Ticket: handle}) != nil {
+	if !g.canTakeJob() || g.send(watchdog.Request{Kind: watchdog.SetSessionHandle, SessionHandle: handle}) != nil {
 		g.stop()
 		return nil
 	}

@@ -66,7 +66,7 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 	g := &watchdogProcess{link: link, dir: workingDir(), inbox: make(chan watchdog.Report, supervisorQueueSize)}
 	// Send the session handle first, so that the watchdog has it even if this program is killed right after
 	// the fork.
-	if err = link.Send(&watchdog.Request{Kind: watchdog.SetSessionHandle, Ticket: handle}); err == nil {
+	if err = link.Send(&watchdog.Request{Kind: watchdog.SetSessionHandle, SessionHandle: handle}); err == nil {
 		g.pid, err = startChild(func() (int, error) {
 			// A separate process group shields the watchdog from signals to this program's group. It stays in
 			// the same Unix session so that the job can use the terminal.

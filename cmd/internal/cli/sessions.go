@@ -43,7 +43,7 @@ func (s *Sessions) Keep(ctx context.Context, service bool) *target.Sessions {
 	}
 
 	source := s.newSessions()
-	source.WaitsForTicket = service
+	source.WaitsForKerberosTicket = service
 	return source
 }
 

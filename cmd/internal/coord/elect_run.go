@@ -64,7 +64,7 @@ Exit codes:
 		return electionFlags.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
 			// A single term with a wait limit may be a batch job, which must not mistake a failed login for a rival.
 			if electionFlags.Wait > 0 && !candidate.Rejoin {
-				c.Sessions.WaitsForTicket = false
+				c.Sessions.WaitsForKerberosTicket = false
 			}
 
 			if onLost != "" {

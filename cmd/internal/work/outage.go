@@ -18,7 +18,7 @@ import (
 // resource while it waits. If limit elapses during an outage, the error passed as timeout is returned. A zero
 // limit means no limit.
 func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit time.Duration, timeout error, f func(*ops.Conn) error) error {
-	sessions.WaitsForTicket = false // these waits outlast outages as services do, but they are steps of batch jobs
+	sessions.WaitsForKerberosTicket = false // these waits outlast outages as services do, but they are steps of batch jobs
 
 	waitCtx, cancel := await.WithOptionalTimeout(ctx, sessions.WaitLeft(limit), timeout)
 	defer cancel()

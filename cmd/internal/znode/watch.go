@@ -253,7 +253,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	// A watch with a time limit is a step of a batch job. If it waited for a ticket until the end, it would succeed
 	// without having seen the changes.
 	sessions := a.Sessions.Keep(ctx, argv != nil)
-	sessions.WaitsForTicket = w.limits.For == 0
+	sessions.WaitsForKerberosTicket = w.limits.For == 0
 
 	dial := sessions.OpenForWatch
 	w.opts.OnMessage = a.IO.Notice

@@ -37,9 +37,9 @@ type Sessions struct {
 	// FailAfterDataLoss makes opening a session fail with session.ErrDataLost if the servers have lost data
 	// since the previous session. Work that waits for a znode to disappear would otherwise succeed wrongly.
 	FailAfterDataLoss bool
-	// WaitsForTicket treats a failed Kerberos login as an outage once a session has been opened. It is for services.
-	// Nobody renews the ticket of a batch job, so such jobs would pile up.
-	WaitsForTicket bool
+	// WaitsForKerberosTicket treats a failed Kerberos login as an outage once a session has been opened. It is for
+	// services. Nobody renews the ticket of a batch job, so such jobs would pile up.
+	WaitsForKerberosTicket bool
 
 	config atomic.Pointer[ops.Config]
 	latest atomic.Pointer[ops.Conn] // nil until a session was opened or borrowed
@@ -139,7 +139,7 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 	c := *s.config.Load()
 	adjust(&c)
 	conn, err := ops.Dial(ctx, c)
-	if s.WaitsForTicket && s.HasConnected() && lacksTicket(err) {
+	if s.WaitsForKerberosTicket && s.HasConnected() && lacksKerberosTicket(err) {
 		return nil, fmt.Errorf("%w: %w", ops.ErrNoServer, err) // the Loop dials again
 	}
 	if err != nil {
@@ -157,8 +157,8 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 	return conn, nil
 }
 
-// lacksTicket reports whether err is a Kerberos failure that lasts until someone renews the credentials.
-func lacksTicket(err error) bool {
+// lacksKerberosTicket reports whether err is a Kerberos failure that lasts until someone renews the credentials.
+func lacksKerberosTicket(err error) bool {
 	_, isKerberos := errors.AsType[*kerberos.Error](err)
 	return isKerberos && errors.Is(err, ops.ErrNoAuth)
 }

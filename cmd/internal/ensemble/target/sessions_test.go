@@ -33,8 +33,8 @@ func TestMissingTicketIsAnOutageOnlyForAServiceThatHasConnected(t *testing.T) {
 		"running batch job": {hasConnected: true},
 	} {
 		sessions := Sessions{
-			Config:         func(context.Context) (ops.Config, error) { return config, nil },
-			WaitsForTicket: c.isService,
+			Config:                 func(context.Context) (ops.Config, error) { return config, nil },
+			WaitsForKerberosTicket: c.isService,
 		}
 		if c.hasConnected {
 			sessions.latest.Store(new(ops.Conn))

@@ -91,7 +91,7 @@ func serve(owner int) (handle string) {
 	for r := range requests {
 		switch r.Kind {
 		case SetSessionHandle:
-			handle = r.Ticket
+			handle = r.SessionHandle
 		case Start:
 			// The owner is a subreaper by now. In the opposite order, gVisor would not let the owner adopt the job if
 			// this process is killed.

@@ -15,7 +15,7 @@ type RequestKind int
 // The kinds of request. The comments refer to fields of Request. Requests for a job that is already over are
 // ignored.
 const (
-	SetSessionHandle RequestKind = iota // store the session handle in Ticket, to close the session if the owner dies
+	SetSessionHandle RequestKind = iota // store SessionHandle, to close the session if the owner dies
 	Start                               // start Job under Lease
 	Renew                               // replace the deadlines with Lease
 	Forward                             // forward Signal to the job
@@ -29,11 +29,11 @@ const (
 
 // Request is a message to a Supervisor from its owner, the zooctl process on whose behalf it runs jobs.
 type Request struct {
-	Kind   RequestKind
-	Ticket string // the ZooKeeper session handle, as JSON
-	Job    Job
-	Lease  shutdown.Lease // on the [Now] clock
-	Signal syscall.Signal
+	Kind          RequestKind
+	SessionHandle string // the ZooKeeper session handle, as JSON
+	Job           Job
+	Lease         shutdown.Lease // on the [Now] clock
+	Signal        syscall.Signal
 }
 
 // Job is a command to start.
@@ -94,7 +94,7 @@ type Report struct {
 
 func (r *Request) encodeOrDecode(c *codec) {
 	intField(c, &r.Kind)
-	c.stringField(&r.Ticket)
+	c.stringField(&r.SessionHandle)
 	c.stringField(&r.Job.Path)
 	c.stringField(&r.Job.Dir)
 	c.stringsField(&r.Job.Argv)

@@ -30,14 +30,14 @@
 
 - promise: A service that has never connected does not wait for a Kerberos ticket.
   file: cmd/internal/ensemble/target/sessions.go
-  old: s.WaitsForTicket && s.HasConnected() &&
-  new: s.WaitsForTicket &&
+  old: s.WaitsForKerberosTicket && s.HasConnected() &&
+  new: s.WaitsForKerberosTicket &&
   package: ./cmd/internal/ensemble/target
   test: TestMissingTicketIsAnOutageOnlyForAServiceThatHasConnected
 
 - promise: A batch job does not wait for a Kerberos ticket.
   file: cmd/internal/ensemble/target/sessions.go
-  old: s.WaitsForTicket && s.HasConnected() &&
+  old: s.WaitsForKerberosTicket && s.HasConnected() &&
   new: s.HasConnected() &&
   package: ./cmd/internal/ensemble/target
   test: TestMissingTicketIsAnOutageOnlyForAServiceThatHasConnected
