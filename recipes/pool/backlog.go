@@ -107,12 +107,12 @@ func (b *backlog) firstOfEachClass() (first []*taskEntry) {
 	return first
 }
 
-// removeRunnable calls place for the runnable tasks in scheduling order. It removes and returns the tasks
-// for which place returns true, up to maxTasks. If place finds no worker for a task, the rest of that
+// removeRunnable calls assign for the runnable tasks in scheduling order. It removes and returns the tasks
+// for which assign returns true, up to maxTasks. If assign finds no worker for a task, the rest of that
 // task's class is skipped, because those tasks need the same workers.
-func (b *backlog) removeRunnable(maxTasks int, place func(*taskEntry) bool) (placed []*taskEntry) {
+func (b *backlog) removeRunnable(maxTasks int, assign func(*taskEntry) bool) (assigned []*taskEntry) {
 	classes := slices.Collect(maps.Values(b.runnable))
-	for len(placed) < maxTasks {
+	for len(assigned) < maxTasks {
 		classes = slices.DeleteFunc(classes, func(h *taskHeap) bool { return h.Len() == 0 })
 		if len(classes) == 0 {
 			break
@@ -122,14 +122,14 @@ func (b *backlog) removeRunnable(maxTasks int, place func(*taskEntry) bool) (pla
 		switch e := next.first(); {
 		case !b.contains(e):
 			next.removeFirst()
-		case place(e):
+		case assign(e):
 			b.remove(e.id)
-			placed = append(placed, next.removeFirst())
+			assigned = append(assigned, next.removeFirst())
 		default:
 			classes = slices.DeleteFunc(classes, func(h *taskHeap) bool { return h == next })
 		}
 	}
-	return placed
+	return assigned
 }
 
 // taskHeap is a min-heap of tasks, ordered by compare. It implements [heap.Interface].

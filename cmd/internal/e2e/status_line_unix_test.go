@@ -81,8 +81,8 @@ func TestStatusLineIsNotRedrawnWhereThatCouldDoHarm(t *testing.T) {
 	t.Parallel()
 
 	for name, user := range statusLineUsers {
-		for place, command := range map[string]string{"background job": "set -m; %s & set +m; wait", "dumb terminal": "TERM=dumb %s"} {
-			t.Run(name+" in "+place, func(t *testing.T) {
+		for setting, command := range map[string]string{"background job": "set -m; %s & set +m; wait", "dumb terminal": "TERM=dumb %s"} {
+			t.Run(name+" in "+setting, func(t *testing.T) {
 				t.Parallel()
 				screen, finish := user.start(t, "printf 'ready> half typed'; "+command+"; echo ok", 200)
 

@@ -16,7 +16,7 @@ import (
 type producer struct {
 	app         *cli.App
 	sessions    *target.Sessions
-	place       queue.Place
+	location    queue.Place
 	opts        queue.PushOptions
 	outageLimit time.Duration
 
@@ -34,7 +34,7 @@ func newProducer(ctx context.Context, a *cli.App, first *ops.Conn, at queue.Plac
 
 	p := &producer{
 		app:         a,
-		place:       at,
+		location:    at,
 		opts:        opts,
 		outageLimit: max(limit, opts.Wait),
 	}
@@ -55,7 +55,7 @@ func (p *producer) open(conn *ops.Conn) error {
 		return nil
 	}
 
-	q, err := queue.Open(conn, p.place)
+	q, err := queue.Open(conn, p.location)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (p *producer) pushStdin(ctx context.Context, stdinItems stdinFlags) error {
 	return stdinItems.forEachBatch(p.app, func(batch [][]byte) error {
 		if len(batch) == 0 {
 			return writeThroughOutages(ctx, p.sessions, p.outageLimit, func(conn *ops.Conn) error {
-				return createEmptyQueue(ctx, conn, p.place.Path)
+				return createEmptyQueue(ctx, conn, p.location.Path)
 			})
 		}
 
@@ -112,7 +112,7 @@ func (p *producer) pushOn(ctx context.Context, conn *ops.Conn, items [][]byte) (
 		if !conn.Connected() {
 			return "waiting for a server", nil
 		}
-		return "waiting for room in the queue " + p.place.Path, nil
+		return "waiting for room in the queue " + p.location.Path, nil
 	}
 	defer waitreason.Show(p.app.IO.Err, p.app.IO.Quiet || p.opts.Wait == 0, reason)()
 

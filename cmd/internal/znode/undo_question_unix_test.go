@@ -102,7 +102,7 @@ func (u undoUser) run(w *ptytest.Terminal, lines []string) {
 	var rival *ptytest.Terminal
 	for _, line := range lines {
 		var output string
-		switch place, rest, _ := strings.Cut(line, ": "); place {
+		switch where, rest, _ := strings.Cut(line, ": "); where {
 		case "cron":
 			output = u.cron(rest)
 		case "rival":

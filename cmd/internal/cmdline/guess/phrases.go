@@ -155,9 +155,9 @@ func replacePhrase(typed, native, words []string) []string {
 	words = slices.Clone(words)
 	for n, want := range typed {
 		anywhere := want[0] == '-' || want == strings.ToUpper(want)
-		inPlace := anywhere && n == len(typed)-1 && native[len(native)-1][0] == '-' && !strings.Contains(want, "=")
+		keepsPosition := anywhere && n == len(typed)-1 && native[len(native)-1][0] == '-' && !strings.Contains(want, "=")
 		at := slices.IndexFunc(words, func(word string) bool {
-			if inPlace {
+			if keepsPosition {
 				word, _, _ = strings.Cut(word, "=")
 			}
 			return word == want || (word != "" && word[0] == '-' && "-"+word == want)
@@ -166,7 +166,7 @@ func replacePhrase(typed, native, words []string) []string {
 		switch {
 		case at < 0, at > 0 && !anywhere, slices.Contains(words[:at], "--"):
 			return nil
-		case inPlace:
+		case keepsPosition:
 			words[at], native = renameFlag(words[at], native[len(native)-1]), native[:len(native)-1]
 		default:
 			words = slices.Delete(words, at, at+1)

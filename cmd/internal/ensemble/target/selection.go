@@ -129,7 +129,7 @@ func SelectionEnv(e Ensemble) []string {
 // conflicts returns the variables that s overrides although the user set them to other servers or another chroot.
 func (r *Resolver) conflicts(s Selection) []ensembleVariable {
 	return slices.DeleteFunc(slices.Clone(s.overridden), func(v ensembleVariable) bool {
-		return r.isOverriddenByZooctl(v) || r.samePlace(s.Ensemble, v.ensemble)
+		return r.isOverriddenByZooctl(v) || r.sameServersAndChroot(s.Ensemble, v.ensemble)
 	})
 }
 
@@ -186,9 +186,9 @@ func DefaultOverride(getenv func(string) string, inShell bool, saved Ensemble) s
 	return ", but " + s.Variable + " takes precedence while it is set"
 }
 
-// samePlace reports whether selected and other lead to the same servers and the same chroot. A cluster has no chroot
-// of its own, so it allows any in ZOOCTL_SERVERS.
-func (r *Resolver) samePlace(selected, other Ensemble) bool {
+// sameServersAndChroot reports whether selected and other lead to the same servers and the same chroot. A cluster has
+// no chroot of its own, so it allows any in ZOOCTL_SERVERS.
+func (r *Resolver) sameServersAndChroot(selected, other Ensemble) bool {
 	return r.sameServers(selected, other) && (other.Cluster != "" || r.chrootOf(selected) == r.chrootOf(other))
 }
 
