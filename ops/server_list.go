@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/dns"
 )
 
-// DefaultPort is the client port of a ZooKeeper server.
-const DefaultPort = "2181"
+// defaultPort is the client port of a ZooKeeper server.
+const defaultPort = "2181"
 
 // errCredentialsInAddress rejects an address of the form USER:PASSWORD@HOST. It does not quote the address,
 // so that the password is not leaked.
@@ -160,7 +160,7 @@ func parseServer(s string) (string, error) {
 	host, port := splitIPv6(s)
 	if host == "" {
 		if !strings.Contains(s, ":") {
-			s += ":" + DefaultPort
+			s += ":" + defaultPort
 		}
 		var err error
 		if host, port, err = net.SplitHostPort(s); err != nil {
@@ -194,13 +194,13 @@ func splitIPv6(s string) (host, port string) {
 	isAddress := err == nil
 	if i := strings.LastIndexByte(bare, ':'); i > 0 && bare == s {
 		front, err := netip.ParseAddr(bare[:i])
-		if last := bare[i+1:]; err == nil && front.Is6() && (!isAddress || last == DefaultPort || front.IsLoopback()) {
+		if last := bare[i+1:]; err == nil && front.Is6() && (!isAddress || last == defaultPort || front.IsLoopback()) {
 			return bare[:i], last
 		}
 	}
 
 	if isAddress {
-		return bare, DefaultPort
+		return bare, defaultPort
 	}
 	return "", ""
 }

@@ -23,16 +23,16 @@ func (c *Conn) Update(ctx context.Context, path string, edit func(data []byte, s
 			return stat, wrapError("set", path, err)
 		}
 
-		stat, err = c.SetUnchanged(ctx, path, data, stat)
+		stat, err = c.setUnchanged(ctx, path, data, stat)
 		if !errors.Is(err, ErrBadVersion) || try == maxUpdateAttempts {
 			return stat, err
 		}
 	}
 }
 
-// SetUnchanged replaces the data of a znode that still has the czxid and version in seen. Otherwise it fails
+// setUnchanged replaces the data of a znode that still has the czxid and version in seen. Otherwise it fails
 // with [ErrBadVersion]. Servers compare only versions, so it reads the czxid one round trip before the write.
-func (c *Conn) SetUnchanged(ctx context.Context, path string, data []byte, seen Stat) (Stat, error) {
+func (c *Conn) setUnchanged(ctx context.Context, path string, data []byte, seen Stat) (Stat, error) {
 	now, err := c.Stat(ctx, path)
 	if err != nil {
 		return now, err

@@ -17,17 +17,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Environment variables passed to a command that runs under a lock. With several locks, the paths and znodes
-// are separated by newlines.
+// Environment variables that describe the session to a command that runs under a lock.
 const (
-	EnvLockPath = "ZOOCTL_LOCK_PATH" // the path of the lock
-
-	// EnvLockNode holds the path of the holder's znode, or of the first znode if there are several for one lock.
-	EnvLockNode = "ZOOCTL_LOCK_NODE"
-
-	EnvFence   = "ZOOCTL_FENCE"              // [Held.Fence], in decimal
-	EnvSession = "ZOOCTL_SESSION"            // the session ID, in hexadecimal with a 0x prefix
-	EnvTimeout = "ZOOCTL_SESSION_TIMEOUT_MS" // the negotiated session timeout
+	envSession = "ZOOCTL_SESSION"            // the session ID, in hexadecimal with a 0x prefix
+	envTimeout = "ZOOCTL_SESSION_TIMEOUT_MS" // the negotiated session timeout
 )
 
 // RunLocked acquires the lock at path, runs a command, and releases the lock when the command and all its
@@ -51,7 +44,7 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 }
 
 // Run runs a command and releases the lock when the command and all its descendants have exited. Environment
-// variables such as [EnvLockPath] describe the lock to the command. Run applies LockOptions.Terms. If the
+// variables such as ZOOCTL_LOCK_PATH describe the lock to the command. Run applies LockOptions.Terms. If the
 // znodes cannot be deleted, it closes the session, as [Acquire] does.
 //
 // After the lock has been released, Run fails with [runner.ErrNoLease] and does not start the command. To retry a
@@ -167,9 +160,9 @@ func (h *Held) environment(env []string) []string {
 		env = os.Environ()
 	}
 	return append(lockenv.Add(env, h.firstNodePerPath...), // for duplicate variables, the last value wins
-		EnvLockPath+"="+strings.Join(h.Paths(), "\n"),
-		EnvLockNode+"="+strings.Join(h.firstNodePerPath, "\n"),
-		EnvFence+"="+strconv.FormatInt(h.Fence(), 10),
-		fmt.Sprintf("%s=0x%x", EnvSession, uint64(h.conn.SessionID())),
-		fmt.Sprintf("%s=%d", EnvTimeout, h.conn.SessionTimeout().Milliseconds()))
+		lockenv.PathVariable+"="+strings.Join(h.Paths(), "\n"),
+		lockenv.NodeVariable+"="+strings.Join(h.firstNodePerPath, "\n"),
+		lockenv.FenceVariable+"="+strconv.FormatInt(h.Fence(), 10),
+		fmt.Sprintf("%s=0x%x", envSession, uint64(h.conn.SessionID())),
+		fmt.Sprintf("%s=%d", envTimeout, h.conn.SessionTimeout().Milliseconds()))
 }

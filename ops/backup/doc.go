@@ -44,5 +44,5 @@
 //   - In the header, chroot is the chroot of the exporting session, if it has one. A reader also accepts it as data
 //     of the form "chroot=/PATH".
 //
-// A [Reader] also reads the JSON files of zk_shell and zoocreeper.
+// [OpenFile] also reads the JSON files of zk_shell and zoocreeper.
 package backup

@@ -7,3 +7,6 @@ func WithSearchTime(o ExportOptions, limit time.Duration) ExportOptions {
 	o.searchTime = limit
 	return o
 }
+
+// NewReader exposes the reader of exports to tests.
+var NewReader = newExportReader

@@ -111,18 +111,18 @@ func (e *MissingValueError) Unwrap() error { return ops.ErrNodeExists }
 
 // DiffersError reports that existing znodes differ from the tree. It wraps [ops.ErrNodeExists].
 type DiffersError struct {
-	Path string // first znode that differs
-	N    int    // number of znodes that differ
+	Path  string // first znode that differs
+	count int    // number of znodes that differ
 }
 
 func (e *DiffersError) Error() string {
-	switch e.N {
+	switch e.count {
 	case 1:
 		return e.Path + " exists and differs from the file"
 	case 2:
 		return e.Path + " and 1 more znode exist and differ from the file"
 	}
-	return fmt.Sprintf("%s and %d more znodes exist and differ from the file", e.Path, e.N-1)
+	return fmt.Sprintf("%s and %d more znodes exist and differ from the file", e.Path, e.count-1)
 }
 func (e *DiffersError) Unwrap() error { return ops.ErrNodeExists }
 

@@ -32,9 +32,9 @@ type fieldError struct{ error }
 
 var errTruncated = errors.New("the file is truncated here")
 
-// Reader reads a file that [Export] has written, in any format, and the JSON files of zk_shell and
+// exportReader reads a file that [Export] has written, in any format, and the JSON files of zk_shell and
 // zoocreeper.
-type Reader struct {
+type exportReader struct {
 	root         string
 	chroot       string
 	noACL        bool
@@ -49,11 +49,11 @@ type Reader struct {
 	sawEndRecord bool
 }
 
-// NewReader returns a Reader for r. It reads the header and fails with [ErrFormat] if r is not an export.
-func NewReader(r io.Reader) (*Reader, error) { return newReader(r, ops.MaxRequest) }
+// newExportReader returns an exportReader for r. It reads the header and fails with [ErrFormat] if r is not an export.
+func newExportReader(r io.Reader) (*exportReader, error) { return newReader(r, ops.MaxRequest) }
 
-func newReader(r io.Reader, maxValue int) (*Reader, error) {
-	f := &Reader{maxValue: maxValue}
+func newReader(r io.Reader, maxValue int) (*exportReader, error) {
+	f := &exportReader{maxValue: maxValue}
 	raw := bufio.NewReader(r)
 	in := raw
 	switch magic, _ := in.Peek(4); {
@@ -95,7 +95,7 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 	return f, nil
 }
 
-func (rd *Reader) readHeader() error {
+func (rd *exportReader) readHeader() error {
 	var first record
 	err := rd.readRecord(&first)
 	if errors.Is(err, io.EOF) {
@@ -160,21 +160,21 @@ func explainTextBeforeHeader(decodeYAML func(*record) error) func(*record) error
 }
 
 // Root returns the path of the exported subtree.
-func (rd *Reader) Root() string { return rd.root }
+func (rd *exportReader) Root() string { return rd.root }
 
 // Stable reports whether the file is a consistent point-in-time snapshot. The result is valid once Next has
 // returned [io.EOF].
-func (rd *Reader) Stable() bool { return rd.stable }
+func (rd *exportReader) Stable() bool { return rd.stable }
 
-// Close releases the Reader's resources. It does not close the underlying file.
-func (rd *Reader) Close() {
+// Close releases the exportReader's resources. It does not close the underlying file.
+func (rd *exportReader) Close() {
 	if rd.zstd != nil {
 		rd.zstd.Close()
 	}
 }
 
 // Next returns the next znode, and [io.EOF] after the last one.
-func (rd *Reader) Next() (Node, error) {
+func (rd *exportReader) Next() (Node, error) {
 	var r record
 	err := io.EOF
 	if !rd.sawEndRecord {
@@ -212,7 +212,7 @@ func (rd *Reader) Next() (Node, error) {
 
 // checkEnd returns [io.EOF] if only empty records follow the end. An appended znode or a second export would
 // otherwise be dropped silently. Reading to the end also verifies the checksum of a compressed file.
-func (rd *Reader) checkEnd(r record) error {
+func (rd *exportReader) checkEnd(r record) error {
 	var err error
 	for err == nil && r.Path == "" && r.Format == "" {
 		err = rd.readRecord(&r)
@@ -223,7 +223,7 @@ func (rd *Reader) checkEnd(r record) error {
 	return err
 }
 
-func (rd *Reader) readRecord(r *record) error {
+func (rd *exportReader) readRecord(r *record) error {
 	rd.limit.bytesRead = 0
 	err := rd.decode(r)
 	// The YAML library treats a read error as the end of a value and continues.
@@ -238,7 +238,7 @@ func (rd *Reader) readRecord(r *record) error {
 }
 
 // errorAtPosition adds the current file position to an error.
-func (rd *Reader) errorAtPosition(err error) error {
+func (rd *exportReader) errorAtPosition(err error) error {
 	if unclear, ok := errors.AsType[*plaintext.Error](err); ok {
 		if errors.Is(err, plaintext.ErrTooLong) { // the line limit derives from the value size limit
 			err = fmt.Errorf("%w: %w", ops.ErrTooLarge, err)

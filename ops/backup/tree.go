@@ -71,7 +71,7 @@ func OpenFileLimit(r io.ReadSeeker, maxValue int) (*File, error) {
 	return f, nil
 }
 
-func (f *File) reader() (*Reader, error) {
+func (f *File) reader() (*exportReader, error) {
 	if _, err := f.r.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}

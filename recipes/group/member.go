@@ -209,26 +209,3 @@ func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event)
 		}
 	}
 }
-
-// Presence is the lease for a command that runs while its process is a group member. It is never lost, since
-// a group is not a lock. It exposes the session so that [runner.Run] starts a watchdog process. If this
-// program is killed, the watchdog closes the session, which removes the member.
-//
-// [runner.Run]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Run
-type Presence struct{ Session *ops.Conn }
-
-// Deadline returns the zero time.
-func (Presence) Deadline() time.Time { return time.Time{} }
-
-// Lost returns a channel that is never closed.
-func (Presence) Lost() <-chan struct{} { return nil }
-
-// Err returns nil.
-func (Presence) Err() error { return nil }
-
-// Conn returns the session with which the member joined. If that session has since been replaced, the
-// watchdog cannot close the new one, and the member remains listed until the new session expires.
-func (p Presence) Conn() *ops.Conn { return p.Session }
-
-// Grace returns 0.
-func (Presence) Grace() time.Duration { return 0 }

@@ -10,13 +10,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Environment variables passed to a task's command. In addition, ZOOCTL_LOCK_NODE is set to [Job.Node] and
-// ZOOCTL_FENCE to [Job.Fence].
-const (
-	EnvTask = "ZOOCTL_TASK" // the task ID; see Job.Task
-	EnvTry  = job.EnvTry    // the attempt number; see Job.Try
-	EnvSlot = job.EnvSlot   // the worker's slot number; see Job.Slot
-)
+// envTask is the environment variable that passes the task ID to a task's command.
+const envTask = "ZOOCTL_TASK"
 
 // A CommandOption changes how [Command] passes a task to its command.
 type CommandOption func(*commandOptions)
@@ -62,7 +57,7 @@ func Command(c runner.Command, opts ...CommandOption) func(context.Context, Job)
 			Result:      out,
 			Messages:    messages,
 			Lock:        job.Lock{Node: j.Node, Fence: j.Fence},
-			Env:         []string{EnvTask + "=" + j.Task},
+			Env:         []string{envTask + "=" + j.Task},
 		}
 		if len(j.Payload) == 0 {
 			try.Label = []byte(j.Task)

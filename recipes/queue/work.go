@@ -26,13 +26,10 @@ import (
 
 const listDeadLetter hints.Hint = "run `zooctl queue dead {queue}` to see it"
 
-// Environment variables passed to the command that processes an item.
+// Environment variables that tell a command where its item is stored.
 const (
-	EnvPath = "ZOOCTL_QUEUE_PATH" // the path of the queue
-	EnvNode = "ZOOCTL_QUEUE_NODE" // the path of the item's znode, which is the same for every attempt
-	EnvItem = runner.EnvItem      // the item, unless it contains a NUL or is too long for an environment variable
-	EnvTry  = job.EnvTry          // the run number, starting at 1; see Item.Runs
-	EnvSlot = job.EnvSlot         // from 1 to WorkOptions.Jobs; unique among the worker's running commands
+	envPath = "ZOOCTL_QUEUE_PATH" // the path of the queue
+	envNode = "ZOOCTL_QUEUE_NODE" // the path of the item's znode, which is the same for every attempt
 )
 
 // Default values for [WorkOptions], and the upper bound of the retry backoff.
@@ -414,7 +411,7 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		Backlog:     &w.slots.Backlog,
 		// The claim alone is not enough as a fence, because the next worker creates a claim at the same path.
 		FenceNodes: []string{w.node, w.q.claimPath(i.Name)},
-		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
+		Env:        []string{envPath + "=" + w.q.path, envNode + "=" + i.Path()},
 	}.Run(ctx)
 	release()
 

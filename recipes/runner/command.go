@@ -146,9 +146,9 @@ const (
 	// SurvivorsFail is like SurvivorsWarn, but the job fails if a process has to be terminated. See
 	// [Outcome].CutShort.
 	SurvivorsFail
-	// SurvivorsFailAndKill is like SurvivorsFail, but terminates daemons too. A daemon does not make the job fail,
+	// survivorsFailAndKill is like SurvivorsFail, but terminates daemons too. A daemon does not make the job fail,
 	// because it may be only a helper such as gpg-agent.
-	SurvivorsFailAndKill
+	survivorsFailAndKill
 )
 
 // codeCutShort is the exit code of a job that was cut short. It is neither 75 nor 143, which systemd units often
@@ -162,7 +162,7 @@ const cutShortMessage = "the job has failed, because their work may be unfinishe
 // service that puts itself in the background would otherwise keep running beside its successor.
 func (s Survivors) ForService() Survivors {
 	if s == SurvivorsFail {
-		return SurvivorsFailAndKill
+		return survivorsFailAndKill
 	}
 	return s
 }
@@ -200,7 +200,7 @@ type Outcome struct {
 	LostErr error          // why the lease was lost, or nil
 
 	// CutShort reports that the command exited with code 0, but Run had to terminate processes that it left behind.
-	// Code is then 1. It is set only with SurvivorsFail and SurvivorsFailAndKill.
+	// Code is then 1. It is set only with SurvivorsFail, also after [Survivors.ForService].
 	CutShort bool
 
 	Forwarded   bool // the command died of a SIGINT or SIGQUIT that this program had passed on

@@ -12,8 +12,8 @@ import (
 	"unicode"
 )
 
-// EnvItem is the environment variable that passes a work item to a command.
-const EnvItem = "ZOOCTL_ITEM"
+// envItem is the environment variable that passes a work item to a command.
+const envItem = "ZOOCTL_ITEM"
 
 // maxArgSize is Linux's size limit for one argument or environment variable (MAX_ARG_STRLEN), including the
 // terminating NUL.
@@ -44,7 +44,7 @@ type Streams struct {
 	Prefix bool
 }
 
-// WithItem returns a copy of c that receives item on stdin and in the environment variable [EnvItem]. The
+// WithItem returns a copy of c that receives item on stdin and in the environment variable ZOOCTL_ITEM. The
 // variable is omitted if the item contains a NUL or exceeds the size limit. Unless placeholder is "", the
 // item also replaces it in the arguments; if that is impossible, the error wraps [ErrNoArgument].
 func (c Command) WithItem(item Item, placeholder string) (Command, error) {
@@ -73,8 +73,8 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 	}
 
 	// Drop any item that this process inherited.
-	c.Env = slices.DeleteFunc(slices.Clone(c.Env), func(v string) bool { return strings.HasPrefix(v, EnvItem+"=") })
-	if v := EnvItem + "=" + string(data); !hasNUL && len(v) < maxArgSize {
+	c.Env = slices.DeleteFunc(slices.Clone(c.Env), func(v string) bool { return strings.HasPrefix(v, envItem+"=") })
+	if v := envItem + "=" + string(data); !hasNUL && len(v) < maxArgSize {
 		c.Env = append(c.Env, v)
 	}
 
@@ -110,12 +110,12 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		option := c.Argv[i-1] // it may belong to a wrapper, as in 'su -s /bin/sh USER -c SCRIPT'
 		followsC := strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c")
 		if (shell && followsC) || slices.Contains(scripts, i) {
-			return fmt.Errorf(`%s is not allowed in a shell script, because the shell would execute the substituted text as code: use "$%s" there`, placeholder, EnvItem)
+			return fmt.Errorf(`%s is not allowed in a shell script, because the shell would execute the substituted text as code: use "$%s" there`, placeholder, envItem)
 		}
 
 		isCommandLine := followsC || option == "--command" || strings.HasPrefix(arg, "--command=")
 		if isCommandLine && hasShellSyntax(strings.ReplaceAll(arg, placeholder, "")) {
-			return fmt.Errorf(`%s is not allowed in the command line after -c or --command, because the substituted text would be executed as code: use "$%s" there; if the argument is not code, put -- or another option before it, or use the variable inside sh -c '…'`, placeholder, EnvItem)
+			return fmt.Errorf(`%s is not allowed in the command line after -c or --command, because the substituted text would be executed as code: use "$%s" there; if the argument is not code, put -- or another option before it, or use the variable inside sh -c '…'`, placeholder, envItem)
 		}
 	}
 

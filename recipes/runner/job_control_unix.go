@@ -64,7 +64,7 @@ func (r *run) grantTerminalToJob() {
 		r.jobWaitsSince, r.waitReported = time.Time{}, false
 		r.continueJob()
 	default:
-		if os.Getenv(EnvRun) != "" { // nested in another zooctl's job: request the terminal from that zooctl
+		if os.Getenv(envRun) != "" { // nested in another zooctl's job: request the terminal from that zooctl
 			_ = syscall.Kill(0, syscall.SIGTTIN)
 		}
 		if r.jobWaitsSince.IsZero() {

@@ -9,21 +9,21 @@ import (
 	"strings"
 )
 
-// EnvRun is an environment variable that holds a unique marker for each job. Nested zooctl processes append
+// envRun is an environment variable that holds a unique marker for each job. Nested zooctl processes append
 // their markers, separated by "/". When several jobs run without watchdogs, the marker identifies the job to
 // which an orphaned process belongs.
-const EnvRun = "ZOOCTL_RUN"
+const envRun = "ZOOCTL_RUN"
 
-// withJobMarker returns env with a new marker in EnvRun, and that variable as NAME=VALUE.
+// withJobMarker returns env with a new marker in envRun, and that variable as NAME=VALUE.
 func withJobMarker(env []string) (with []string, variable string) {
 	if env == nil {
 		env = os.Environ()
 	}
 
 	mark := rand.Text()
-	variable = EnvRun + "=" + mark
+	variable = envRun + "=" + mark
 	for _, v := range env {
-		if strings.HasPrefix(v, EnvRun+"=") {
+		if strings.HasPrefix(v, envRun+"=") {
 			variable = v + "/" + mark
 		}
 	}

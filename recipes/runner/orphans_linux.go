@@ -29,7 +29,7 @@ var orphanTrackers struct {
 // orphanTracker identifies a job's processes among the children of this program. They become its children if
 // the job has no watchdog or the watchdog was killed.
 type orphanTracker struct {
-	jobMarker string        // the job's EnvRun variable as NAME=VALUE
+	jobMarker string        // the job's envRun variable as NAME=VALUE
 	startedAt time.Duration // when the job was started, on the watchdog.Now clock
 	isCheck   bool          // the job is a health check
 	// known maps the PID of each identified child to its start time. Children are remembered because a
@@ -143,7 +143,7 @@ func (t *orphanTracker) ownsUnknownOrphans() bool {
 }
 
 // belongsToJob reports whether child p belongs to the job whose initial process group is group. An orphan
-// that cannot be identified by its group or its EnvRun marker counts only if alone is set; see
+// that cannot be identified by its group or its envRun marker counts only if alone is set; see
 // ownsUnknownOrphans.
 func (t *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) bool {
 	switch began, known := t.known[p.PID]; {
@@ -153,9 +153,9 @@ func (t *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) 
 		return false
 	}
 
-	inherited := EnvRun + "=" + os.Getenv(EnvRun)
+	inherited := envRun + "=" + os.Getenv(envRun)
 	for _, v := range procfs.Environ(p.PID) {
-		if strings.HasPrefix(v, EnvRun+"=") && v != inherited {
+		if strings.HasPrefix(v, envRun+"=") && v != inherited {
 			return strings.HasPrefix(v, t.jobMarker)
 		}
 	}

@@ -200,7 +200,7 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 func (r *run) killLeftovers(mainProcess *os.Process) {
 	var code uint32
 	_ = mainProcess.WithHandle(func(h uintptr) { _ = windows.GetExitCodeProcess(windows.Handle(h), &code) }) // the handle is open
-	r.isCutShort = code == 0 && (r.Survivors == SurvivorsFail || r.Survivors == SurvivorsFailAndKill)
+	r.isCutShort = code == 0 && (r.Survivors == SurvivorsFail || r.Survivors == survivorsFailAndKill)
 
 	warning := "the command has exited; terminating its remaining processes"
 	hint := r.SurvivorsHint

@@ -12,7 +12,6 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 const runUnderLock hints.Hint = "with --fenced, a write is allowed only while a lock is held; run the command with `zooctl lock run PATH -- COMMAND`, or as the job of a semaphore, an election, a queue or a pool"
@@ -24,7 +23,7 @@ func (s *ShellState) EnclosingLocks() (nodes []string) {
 	}
 
 	// A script may have set this variable itself.
-	for node := range strings.SplitSeq(s.Getenv(recipes.EnvLockNode), "\n") {
+	for node := range strings.SplitSeq(s.Getenv(lockenv.NodeVariable), "\n") {
 		if node != "" && !slices.Contains(nodes, node) {
 			nodes = append(nodes, node)
 		}

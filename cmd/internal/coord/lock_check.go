@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
 	"github.com/zooctl/zooctl/internal/recipes/hold"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
@@ -60,8 +60,8 @@ func lockLostError(cmd *cobra.Command, path string, err error) error {
 
 // checkInheritedLocks checks that the lock znodes of the zooctl that runs this script still exist.
 func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
-	paths := strings.Split(a.Shell.Getenv(recipes.EnvLockPath), "\n")
-	innermost := strings.Split(a.Shell.Getenv(recipes.EnvLockNode), "\n")
+	paths := strings.Split(a.Shell.Getenv(lockenv.PathVariable), "\n")
+	innermost := strings.Split(a.Shell.Getenv(lockenv.NodeVariable), "\n")
 
 	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
 	defer cancel()

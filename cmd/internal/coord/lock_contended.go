@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -47,9 +48,9 @@ Exit codes:
 
 // runLockContended reports whether another client wants a lock that the calling job holds.
 func runLockContended(a *cli.App, cmd *cobra.Command) error {
-	nodes := a.Shell.Getenv(recipes.EnvLockNode)
+	nodes := a.Shell.Getenv(lockenv.NodeVariable)
 	if nodes == "" {
-		return cli.UsageErrorf(cmd, "%s is not set: run this command from a job that holds a lock", recipes.EnvLockNode)
+		return cli.UsageErrorf(cmd, "%s is not set: run this command from a job that holds a lock", lockenv.NodeVariable)
 	}
 
 	// One command acquired all these locks, so the first identifies the ensemble.

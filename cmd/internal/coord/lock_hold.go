@@ -171,7 +171,7 @@ func lockFileDir() (string, error) {
 // eval.
 func printLockVariables(a *cli.App, held *recipes.Held, file string, env []string) error {
 	env = lockenv.Add(env, held.Node())
-	lock := envVars{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: formatFencingToken(held.Fence())}
+	lock := envVars{lockenv.PathVariable: held.Path(), lockenv.NodeVariable: held.Node(), lockenv.FenceVariable: formatFencingToken(held.Fence())}
 	for _, name := range []string{envLocks, lockenv.LocksVariable} { // these list all the script's locks
 		lock[name] = lockenv.Lookup(env, name)
 	}

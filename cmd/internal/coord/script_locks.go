@@ -9,7 +9,6 @@ import (
 	"github.com/zooctl/zooctl/internal/recipes/hold"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // envSavedLockVars names the environment variable that stores the original values of lockVariables as JSON.
@@ -17,7 +16,7 @@ import (
 const envSavedLockVars = "ZOOCTL_HOLD_OUTER"
 
 // lockVariables are the environment variables that describe a script's latest lock and list all its locks.
-var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, lockenv.LocksVariable}
+var lockVariables = []string{lockenv.PathVariable, lockenv.NodeVariable, lockenv.FenceVariable, envLocks, lockenv.LocksVariable}
 
 // envVars maps environment variable names to values. An empty value means that the variable is unset.
 type envVars map[string]string
@@ -52,9 +51,9 @@ func envAfterRelease(getenv func(string) string, files, released []string) envVa
 	}
 
 	if last, err := hold.Read(files[len(files)-1]); err == nil {
-		env[recipes.EnvLockPath] = last.Path
-		env[recipes.EnvLockNode] = last.Node
-		env[recipes.EnvFence] = formatFencingToken(last.Fence)
+		env[lockenv.PathVariable] = last.Path
+		env[lockenv.NodeVariable] = last.Node
+		env[lockenv.FenceVariable] = formatFencingToken(last.Fence)
 	}
 	env[lockenv.LocksVariable] = remainingLockEnv(getenv, files)
 

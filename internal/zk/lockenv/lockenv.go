@@ -1,7 +1,7 @@
-// Package lockenv passes inherited locks, which an ancestor process holds, to child processes in an
-// environment variable.
+// Package lockenv passes inherited locks, which an ancestor process holds, to child processes in
+// environment variables.
 //
-// The variable has one line per lock znode, outermost first. A line that does not start with "/" identifies
+// [LocksVariable] has one line per lock znode, outermost first. A line that does not start with "/" identifies
 // the ensemble of the znodes that follow it. It contains the connection string and, optionally, a tab and the
 // zooctl context name.
 package lockenv
@@ -9,6 +9,14 @@ package lockenv
 import (
 	"slices"
 	"strings"
+)
+
+// Environment variables that tell a job which lock it runs under. With several locks, the paths and znodes are
+// separated by newlines.
+const (
+	PathVariable  = "ZOOCTL_LOCK_PATH" // the path of the lock
+	NodeVariable  = "ZOOCTL_LOCK_NODE" // the holder's znode, or the first one if there are several for one lock
+	FenceVariable = "ZOOCTL_FENCE"     // the fencing token, in decimal
 )
 
 // LocksVariable is the environment variable that lists the inherited locks.

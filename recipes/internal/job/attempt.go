@@ -17,7 +17,6 @@ import (
 	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -260,10 +259,10 @@ func (a Attempt) environment(env []string) []string {
 		env = append(env, EnvSlot+"="+strconv.Itoa(a.Slot))
 	}
 	if a.Lock.Path != "" {
-		env = append(env, recipes.EnvLockPath+"="+a.Lock.Path)
+		env = append(env, lockenv.PathVariable+"="+a.Lock.Path)
 	}
 	if a.Lock.Node != "" {
-		env = append(env, recipes.EnvLockNode+"="+a.Lock.Node, recipes.EnvFence+"="+strconv.FormatInt(a.Lock.Fence, 10))
+		env = append(env, lockenv.NodeVariable+"="+a.Lock.Node, lockenv.FenceVariable+"="+strconv.FormatInt(a.Lock.Fence, 10))
 	}
 	return env
 }

@@ -153,7 +153,7 @@ func TestSafeguardsRejectUnattendedWrites(t *testing.T) {
 func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 	t.Parallel()
 
-	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
+	writes := strings.Fields("Create Set Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo")
 	const cmdDir = "../../"
 	files, _ := filepath.Glob(cmdDir + "znode/*.go")

@@ -23,7 +23,7 @@
 
 - promise: A leader's daemon ends with the leadership.
   file: recipes/runner/command.go
-  old: return SurvivorsFailAndKill
+  old: return survivorsFailAndKill
   new: return s
   package: ./cmd/internal/coord
   test: TestScript/cli/job_leftovers

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/probe"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes/election"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -100,7 +100,7 @@ func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.
 
 func (cand Candidate) runOnLost(ctx context.Context, path string, why error) error {
 	cmd := *cand.OnLost
-	cmd.Env = append(slices.Clip(cmd.Env), recipes.EnvLockPath+"="+path, fmt.Sprintf("ZOOCTL_LOST=%v", why))
+	cmd.Env = append(slices.Clip(cmd.Env), lockenv.PathVariable+"="+path, fmt.Sprintf("ZOOCTL_LOST=%v", why))
 	if cmd.Survivors == runner.SurvivorsFail {
 		cmd.Survivors = runner.SurvivorsWarn // nothing depends on the hook's success
 	}

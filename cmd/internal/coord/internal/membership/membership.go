@@ -74,7 +74,7 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 	case err := <-failed:
 		return runner.Outcome{}, err
 	case conn := <-firstSession:
-		out, err := runner.Run(runCtx, cmd, group.Presence{Session: conn})
+		out, err := runner.Run(runCtx, cmd, presence{conn: conn})
 		leave()
 		if joinErr := <-failed; errors.Is(err, errNotJoined) {
 			return runner.Outcome{}, joinErr
