@@ -78,15 +78,11 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 		return n, err
 	}
 
-	if err := json.Unmarshal(data, &n.RunRecord); err != nil {
+	n.RunRecord, n.copyOnly, err = recipelayout.ParseRunRecord(data)
+	if err != nil {
 		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "cannot tell when the command last ran: %s contains invalid data", path)}
 	}
 
-	n.copyOnly = n.Copy && n.Covered == nil
-	n.RunRecord = n.Original()
-	if n.Tick.IsZero() {
-		n.Tick = n.Began
-	}
 	n.exists = true
 	return n, nil
 }

@@ -2,6 +2,7 @@ package recipelayout
 
 import (
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -39,16 +40,24 @@ type RunRecord struct {
 	Covered *RunRecord `json:"covered,omitempty"`
 }
 
-// Original returns r itself or, if r is a copy (see the Copy field), the record that the copy
-// replaced. The result is zero if the copy replaced nothing.
-func (r RunRecord) Original() RunRecord {
-	switch {
-	case !r.Copy:
-		return r
-	case r.Covered != nil:
-		return *r.Covered
+// ParseRunRecord parses the value of a run record. For a copy (see RunRecord.Copy), it returns the record that the
+// copy replaced. If the copy replaced nothing, the record is zero and copyOnly is true.
+func ParseRunRecord(data []byte) (r RunRecord, copyOnly bool, err error) {
+	if err := json.Unmarshal(data, &r); err != nil {
+		return RunRecord{}, false, err
 	}
-	return RunRecord{}
+
+	if r.Copy {
+		if r.Covered == nil {
+			return RunRecord{}, true, nil
+		}
+		r = *r.Covered
+	}
+
+	if r.Tick.IsZero() {
+		r.Tick = r.Began
+	}
+	return r, false, nil
 }
 
 const lockSetHashBytes = 6

@@ -1,7 +1,6 @@
 package status
 
 import (
-	"encoding/json"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -40,8 +39,7 @@ func (r *reader) readOnce(basePath string) *Recipe {
 // is not a run record, since applications may use the same name suffixes.
 func (r *reader) readRunRecord(path string) (run recipelayout.RunRecord, since time.Time, ok bool) {
 	z, ok := r.readZnode(path, wantValue)
-	err := json.Unmarshal(z.Data, &run)
-	run = run.Original()
+	run, _, err := recipelayout.ParseRunRecord(z.Data)
 	if err != nil || run.Began.IsZero() {
 		return recipelayout.RunRecord{}, time.Time{}, ok
 	}
