@@ -21,8 +21,7 @@ var (
 )
 
 // Child must be the first call in main and in TestMain, because supervisors and servers are started by
-// re-executing the program. If ok is true, the process has run in such a role and must exit with code. See
-// [reexec.Child].
+// re-executing the program. If ok is true, the process has run in such a role and must exit with code.
 func Child() (code int, ok bool) { return reexec.Child() }
 
 // reexecAs returns a command that re-executes this program as a supervisor or a server, depending on role.

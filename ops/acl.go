@@ -6,7 +6,9 @@ import (
 	"github.com/zooctl/zooctl/internal/wire"
 )
 
-// ACL is one entry of a znode's access control list. [ParseACL] reads one from text.
+// ACL is one entry of a znode's access control list. [ParseACL] reads one from text. It is a struct with three fields:
+//
+//	ops.ACL{Scheme: "world", ID: "anyone", Perms: ops.PermRead}
 type ACL = wire.ACL
 
 // Perm is the set of permissions that an [ACL] entry grants.

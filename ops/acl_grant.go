@@ -9,7 +9,7 @@ import (
 
 // ACLNames reports whether ACL entry e applies to the identity id. The entry must have the same scheme, and
 // either the same ID or an IP network that contains the identity's address. ("Names" is a verb here.)
-func ACLNames(e ACL, id wire.Identity) bool {
+func ACLNames(e ACL, id Identity) bool {
 	if e.Scheme != id.Scheme {
 		return false
 	}
@@ -33,13 +33,13 @@ func ACLNames(e ACL, id wire.Identity) bool {
 // GrantedPerms returns the permissions that an ACL gives to a session. own comes from [Conn.Identities] and
 // reported from [Conn.WhoAmI]; either may be nil. An auth entry counts as the session's own, because servers
 // replace it with the identities of the session that writes it.
-func GrantedPerms(acl, own []ACL, reported []wire.Identity) (perms Perm) {
-	if slices.ContainsFunc(reported, func(id wire.Identity) bool { return id.Scheme == "super" }) {
+func GrantedPerms(acl, own []ACL, reported []Identity) (perms Perm) {
+	if slices.ContainsFunc(reported, func(id Identity) bool { return id.Scheme == "super" }) {
 		return wire.PermAll
 	}
 	for _, e := range acl {
-		names := func(id wire.Identity) bool { return ACLNames(e, id) }
-		namesOwn := func(o ACL) bool { return names(wire.Identity{Scheme: o.Scheme, ID: o.ID}) }
+		names := func(id Identity) bool { return ACLNames(e, id) }
+		namesOwn := func(o ACL) bool { return names(Identity{Scheme: o.Scheme, ID: o.ID}) }
 		if e.Scheme == "world" || e.Scheme == "auth" || slices.ContainsFunc(own, namesOwn) || slices.ContainsFunc(reported, names) {
 			perms |= e.Perms
 		}

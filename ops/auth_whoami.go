@@ -8,9 +8,12 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 )
 
+// Identity is an identity that a server has authenticated. Its fields Scheme and ID are like those of an [ACL].
+type Identity = wire.Identity
+
 // WhoAmI returns the identities that the server associates with this session, including the client's IP
 // address. It fails with [ErrUnsupported] on servers before 3.7.
-func (c *Conn) WhoAmI(ctx context.Context) ([]wire.Identity, error) {
+func (c *Conn) WhoAmI(ctx context.Context) ([]Identity, error) {
 	var r wire.Identities
 	err := c.doAndDecode(ctx, "whoami", wire.OpWhoAmI, "", nil, &r)
 	return r, err

@@ -10,7 +10,7 @@ import (
 type Op = wire.MultiOp
 
 // OpResult is the result of one operation of [Conn.Multi]. Its field Path is the path that a [CreateOp] created, and
-// Stat is the znode's state after a [SetOp].
+// Stat is the znode's state after a [SetOp]. Convert it with ops.Stat(result.Stat) to get a [Stat].
 type OpResult = wire.MultiResult
 
 // CreateOp returns an operation that creates a znode. A transaction cannot create missing parents, so

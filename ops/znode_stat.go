@@ -27,18 +27,4 @@ func (s Stat) Created() time.Time { return time.UnixMilli(s.Ctime) }
 // Modified returns Mtime as a time.
 func (s Stat) Modified() time.Time { return time.UnixMilli(s.Mtime) }
 
-func statOf(w *wire.Stat) Stat {
-	return Stat{
-		Czxid:          w.Czxid,
-		Mzxid:          w.Mzxid,
-		Pzxid:          w.Pzxid,
-		Ctime:          w.Ctime,
-		Mtime:          w.Mtime,
-		Version:        w.Version,
-		Cversion:       w.Cversion,
-		Aversion:       w.Aversion,
-		EphemeralOwner: w.EphemeralOwner,
-		DataLength:     w.DataLength,
-		NumChildren:    w.NumChildren,
-	}
-}
+func statOf(w *wire.Stat) Stat { return Stat(*w) }

@@ -71,8 +71,7 @@
 //
 //  6. Each cleanup waits for at most one session timeout, so a call can outlast its deadline during an outage. A
 //     call that cannot have created a znode does not wait. Only [Held.Release] continues in the background, at most
-//     until the session ends. election.Run and hold.Keep release their lock in that way. To end the wait sooner,
-//     close the Conn.
+//     until the session ends. election.Run releases its lock in that way. To end the wait sooner, close the Conn.
 //
 //  7. A recipe closes the Conn only if it cannot delete a znode that it may have created. That happens if the
 //     servers deny the deletion, or stay unreachable for a session timeout; [Held.Run] gives up sooner. All other

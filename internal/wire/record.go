@@ -2,13 +2,12 @@ package wire
 
 // Stat is a znode's metadata.
 type Stat struct {
-	Czxid, Mzxid            int64
+	Czxid, Mzxid, Pzxid     int64
 	Ctime, Mtime            int64 // milliseconds since 1970
 	Version, Cversion       int32
 	Aversion                int32
 	EphemeralOwner          int64 // a session id, or 0
 	DataLength, NumChildren int32
-	Pzxid                   int64
 }
 
 // StatLen is the length of an encoded Stat, in bytes.

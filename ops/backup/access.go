@@ -12,7 +12,7 @@ import (
 // missingPerms returns the permissions that an ACL does not grant to the session. If the digest identities
 // are not enough, it asks the server for the session's other identities: the client's IP address and any from
 // SASL or a client certificate.
-func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
+func (i *importer) missingPerms(ctx context.Context, acl []ops.ACL) wire.Perm {
 	if i.serverIdentities == nil && ops.GrantedPerms(acl, i.digestIdentities, nil) != wire.PermAll {
 		ids, _ := i.conn.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
 		i.serverIdentities = append([]wire.Identity{}, ids...)
@@ -26,29 +26,29 @@ func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
 //
 // The session needs the extra access to write the data, create and delete children, read the znode after an
 // interruption, and set the final ACL.
-func Temporary(own, acl []wire.ACL) []wire.ACL {
+func Temporary(own, acl []ops.ACL) []ops.ACL {
 	if ops.GrantedPerms(acl, own, nil) == wire.PermAll {
 		return acl
 	}
 	return append(slices.Clip(acl), own...)
 }
 
-func (i *importer) temporaryACL(acl []wire.ACL) []wire.ACL { return Temporary(i.digestIdentities, acl) }
+func (i *importer) temporaryACL(acl []ops.ACL) []ops.ACL { return Temporary(i.digestIdentities, acl) }
 
 // expandAuthScheme replaces each entry of the "auth" scheme with the session's identities, as servers do.
-func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
-	if !slices.ContainsFunc(acl, func(e wire.ACL) bool { return e.Scheme == "auth" }) {
+func (i *importer) expandAuthScheme(acl []ops.ACL) []ops.ACL {
+	if !slices.ContainsFunc(acl, func(e ops.ACL) bool { return e.Scheme == "auth" }) {
 		return acl
 	}
 
-	var all []wire.ACL
+	var all []ops.ACL
 	for _, e := range acl {
 		if e.Scheme != "auth" || len(i.digestIdentities) == 0 {
 			all = append(all, e)
 			continue
 		}
 		for _, o := range i.digestIdentities {
-			all = append(all, wire.ACL{Perms: e.Perms, Scheme: o.Scheme, ID: o.ID})
+			all = append(all, ops.ACL{Perms: e.Perms, Scheme: o.Scheme, ID: o.ID})
 		}
 	}
 	return all
@@ -56,10 +56,10 @@ func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
 
 // SameACL reports whether two ACLs have the same entries, in any order. A hidden password hash matches any
 // hash for the same user, and the auth scheme matches any authenticated identity.
-func SameACL(a, b []wire.ACL) bool {
-	same := func(x, y wire.ACL) bool {
+func SameACL(a, b []ops.ACL) bool {
+	same := func(x, y ops.ACL) bool {
 		if x.Scheme == "auth" || y.Scheme == "auth" {
-			isLogin := func(e wire.ACL) bool { return e.Scheme != "world" && e.Scheme != "ip" }
+			isLogin := func(e ops.ACL) bool { return e.Scheme != "world" && e.Scheme != "ip" }
 			return x.Perms == y.Perms && isLogin(x) && isLogin(y)
 		}
 		if IsHidden(x) || IsHidden(y) {
@@ -68,8 +68,8 @@ func SameACL(a, b []wire.ACL) bool {
 		return x == y
 	}
 
-	covers := func(a, b []wire.ACL) bool {
-		return !slices.ContainsFunc(b, func(y wire.ACL) bool { return !slices.ContainsFunc(a, func(x wire.ACL) bool { return same(x, y) }) })
+	covers := func(a, b []ops.ACL) bool {
+		return !slices.ContainsFunc(b, func(y ops.ACL) bool { return !slices.ContainsFunc(a, func(x ops.ACL) bool { return same(x, y) }) })
 	}
 	return covers(a, b) && covers(b, a)
 }

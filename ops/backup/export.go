@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -229,4 +228,4 @@ func (f fingerprint) add(v ops.Visit) {
 
 // IsHidden reports whether an entry lacks its password hash: servers replace it by "x" for clients
 // without ADMIN permission.
-func IsHidden(e wire.ACL) bool { return e.Scheme == "digest" && strings.HasSuffix(e.ID, ":x") }
+func IsHidden(e ops.ACL) bool { return e.Scheme == "digest" && strings.HasSuffix(e.ID, ":x") }

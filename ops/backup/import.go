@@ -8,7 +8,6 @@ import (
 	"hash/maphash"
 	"io"
 
-	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
@@ -31,13 +30,13 @@ var (
 
 // ImportOptions are the options of Import and Apply.
 type ImportOptions struct {
-	Path      string                      // destination path; "" means the tree's own root
-	MapACL    func([]wire.ACL) []wire.ACL // rewrites each source ACL before it is used; may be nil
-	Overwrite bool                        // change znodes that differ from the tree
-	Prune     bool                        // delete znodes that the tree does not have, except ephemeral ones
-	Ignore    Ignore                      // differences to disregard
-	DryRun    bool                        // change nothing
-	Report    func(Step)                  // called for every znode before anything is changed; may be nil
+	Path      string                    // destination path; "" means the tree's own root
+	MapACL    func([]ops.ACL) []ops.ACL // rewrites each source ACL before it is used; may be nil
+	Overwrite bool                      // change znodes that differ from the tree
+	Prune     bool                      // delete znodes that the tree does not have, except ephemeral ones
+	Ignore    Ignore                    // differences to disregard
+	DryRun    bool                      // change nothing
+	Report    func(Step)                // called for every znode before anything is changed; may be nil
 
 	// KeepExisting leaves znodes that differ as they are, and creates the missing ones. Overwrite takes precedence.
 	KeepExisting bool

@@ -26,7 +26,7 @@ var ErrFormat = errors.New("not an export file")
 type Node struct {
 	Path      string
 	Data      []byte
-	ACL       []wire.ACL // nil means [wire.WorldACL]
+	ACL       []ops.ACL // nil means world:anyone:cdrwa
 	Ephemeral bool
 	Denied    bool // the client that wrote the file could not read the znode
 	AnyACL    bool // the tree does not specify an ACL for the znode
@@ -52,7 +52,7 @@ func (n *Node) dataToWrite() []byte {
 }
 
 // effectiveACL returns n.ACL, or [wire.WorldACL] if that is nil.
-func (n *Node) effectiveACL() []wire.ACL {
+func (n *Node) effectiveACL() []ops.ACL {
 	if n.ACL == nil {
 		return wire.WorldACL()
 	}
@@ -115,7 +115,7 @@ func recordOf(n Node) record {
 	return r
 }
 
-func isUnrestricted(acl []wire.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
+func isUnrestricted(acl []ops.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
 
 // toNode validates a znode record and converts it to a Node.
 func (r *record) toNode(maxValue int) (Node, error) {

@@ -75,7 +75,7 @@ func TestHealthCheckIdentifiesEachServerBehindALoadBalancer(t *testing.T) {
 	two := startMock(t, roundRobin(servers[:2]...))
 	s, v = newMonitor(t, false, two).Examine(t.Context())
 	assert.Equal(t, health.Unknown, v.Level, "two servers behind the load balancer, verdict %+v: Level", v)
-	assert.Equal(t, 1, s.Picture().Unasked(), "two servers behind the load balancer, verdict %+v: servers not queried", v)
+	assert.Equal(t, 1, s.Unasked(), "two servers behind the load balancer, verdict %+v: servers not queried", v)
 
 	s, v = newMonitor(t, true, two).Examine(t.Context())
 	p := s.Picture()

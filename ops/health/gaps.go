@@ -9,6 +9,9 @@ import (
 )
 
 // Unasked returns the number of ensemble members that were not queried.
+func (s *Sample) Unasked() int { return s.Picture().Unasked() }
+
+// Unasked returns the number of ensemble members that were not queried.
 func (p *Picture) Unasked() int { return len(p.Missing) - p.unattributedFailures }
 
 // Gaps returns messages describing the members that are unknown, were not queried or could not be reached.

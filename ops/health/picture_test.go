@@ -127,7 +127,7 @@ func TestMemberThatRunsStandaloneCountsAsAsked(t *testing.T) {
 			{Address: address, ID: 1, Role: Standalone},
 			{Address: "c:3", ID: 3, Role: Follower, Members: members},
 		}}
-		assert.Equal(t, want, s.Picture().Unasked(), "Unasked with a standalone server at %s", address)
+		assert.Equal(t, want, s.Unasked(), "Unasked with a standalone server at %s", address)
 		assert.Equal(t, Down, Judge(s, nil).Level, "verdict with a standalone server at %s", address)
 	}
 }

@@ -321,7 +321,7 @@ func (i *Item) decodeOrReplace(ctx context.Context) (bool, error) {
 // error. The item stays in the queue.
 //
 // While it waits, the consumer has a znode in the queue of idle consumers, which remains after an error until Close
-// is called. If the program has called reexec.Child, waiting also starts the watchdog process of [runner.Guard].
+// is called. If the program has called localcluster.Child, waiting also starts the watchdog process of [runner.Guard].
 //
 // [runner.Guard]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Guard
 func (c *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
