@@ -104,6 +104,9 @@ func readSecret(file string, previous []byte) ([]byte, error) {
 		return nil, err
 	}
 
+	// UTF-16 that is cut off within a character ends in U+FFFD.
+	written := bytes.TrimSuffix(plaintext.Normalize(data), []byte("\ufffd"))
+
 	secret := plaintext.Secret(data)
 	switch {
 	case bytes.Equal(secret, previous):
@@ -111,7 +114,7 @@ func readSecret(file string, previous []byte) ([]byte, error) {
 		return nil, fmt.Errorf("%s: the file contains no secret", file)
 	case isUserPasswordPair(previous) && !isUserPasswordPair(secret):
 		return nil, fmt.Errorf("%s: the file must contain USER:PASSWORD", file)
-	case bytes.HasPrefix(previous, data):
+	case bytes.HasPrefix(previous, written):
 		return nil, fmt.Errorf("%s: the file is truncated", file)
 	case isUserPasswordPair(previous) && !bytes.Equal(userOf(secret), userOf(previous)):
 		return nil, fmt.Errorf("%s: the user name has changed; restart the command to use the new name", file)

@@ -50,3 +50,24 @@ func TestCredentialFileIsLimitedToOneMiB(t *testing.T) {
 	_, err = readCredentialFile(file)
 	require.ErrorContains(t, err, "larger than", "reading a file above 1 MiB")
 }
+
+func TestReloadingATruncatedWindowsSecretFails(t *testing.T) {
+	const utf16File = "\xff\xfeu\x00:\x00a\x00b\x00c\x00\r\x00\n\x00"
+	file := filepath.Join(t.TempDir(), "secret")
+
+	for _, test := range []struct{ name, content, previous string }{
+		{"UTF-16 cut between characters", utf16File[:8], "u:abc"},
+		{"UTF-16 cut within a character", utf16File[:9], "u:abc"},
+		{"several lines with CRLF", "one\r\ntw", "one\ntwo"},
+	} {
+		require.NoError(t, os.WriteFile(file, []byte(test.content), 0o600))
+		_, err := readSecret(file, []byte(test.previous))
+		assert.ErrorContains(t, err, "the file is truncated", "readSecret of %s", test.name)
+	}
+
+	// The line ending shows that a shorter password is complete.
+	require.NoError(t, os.WriteFile(file, []byte(utf16File), 0o600))
+	secret, err := readSecret(file, []byte("u:abcd"))
+	require.NoError(t, err, "readSecret of a complete file")
+	assert.Equal(t, "u:abc", string(secret), "secret in a complete file")
+}
