@@ -23,7 +23,7 @@ type ScanOptions struct {
 
 	// HidePlaceholders omits placeholder znodes from the results and from Stat.NumChildren. A
 	// placeholder is a child named zooctl_keep__2147483647. It stops the servers from deleting a lock's
-	// container znode once that holds a value. The name is unrelated to ClickHouse Keeper.
+	// container znode once that holds a value.
 	HidePlaceholders bool
 }
 

@@ -1,6 +1,6 @@
 // Package job runs a single attempt of a command for a queue, pool or shard worker. It sets up the
 // environment and maps the command's exit status to a [Verdict]. It also provides output multiplexing, retry
-// backoff and worker health tracking.
+// backoff and the tracking of a worker's [Standing].
 package job
 
 import (
