@@ -191,6 +191,15 @@ func (c *connection) sendRequest(frame []byte) {
 	}
 }
 
+// Excuse keeps up to n of the process's recent requests from counting as a busy loop. A scenario calls it for each
+// piece of work that the process has done, if the work can need more requests than the limit allows.
+func (p *Process) Excuse(n int) {
+	l := p.link
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.requestTimes = l.requestTimes[:max(0, len(l.requestTimes)-n)]
+}
+
 // countRequest fails the run if the process is in a busy loop.
 func (l *link) countRequest(description string) {
 	l.mu.Lock()

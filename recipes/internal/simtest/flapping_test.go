@@ -75,12 +75,14 @@ func TestPauseDuringABatchOfClaimsStrandsNoItem(t *testing.T) {
 	})
 }
 
-// After an outage, one pool worker may dispatch and run all items while its check flaps, at about 25 requests each.
-// The total must stay below the simulator's limit for a process that loops without a pause.
 const (
 	flappingPushes = 5
-	itemsPerPush   = 5
+	itemsPerPush   = 8
 	flappingItems  = flappingPushes * itemsPerPush
+
+	// After an outage, one pool worker may dispatch and run all tasks within seconds, and hand the unstarted ones back
+	// whenever its check fails. That is no busy loop, so each task that it starts excuses the requests that it takes.
+	requestsPerTask = 50
 )
 
 // flappingBatch records which sessions have run each item. The check lock guards its maps.
@@ -141,6 +143,10 @@ func (f *flappingBatch) runWorker(ctx context.Context, p *sim.Process) {
 			if !isPassing && time.Now().After(changedAt) {
 				f.w.Failf("%s has started item %d, although its check fails", p.Name, item)
 			}
+			if !f.isQueue {
+				p.Excuse(requestsPerTask)
+			}
+
 			f.runs[item] = append(f.runs[item], c)
 			return p.Duration(300 * time.Millisecond).Seconds(), 0
 		}
