@@ -174,7 +174,8 @@ func resembles(cmd *cobra.Command, word string, maxEdits int) bool {
 // "reset" resembles "set", but asks for something else.
 func isSlipFor(cmd *cobra.Command, word string) bool {
 	word = strings.ToLower(word)
-	return slices.Contains(cmd.SuggestFor, word) || (strings.HasPrefix(word, cmd.Name()[:1]) && resembles(cmd, word, 1))
+	startsAlike := strings.HasPrefix(word, cmd.Name()[:1])
+	return slices.Contains(cmd.SuggestFor, word) || (startsAlike && resembles(cmd, word, 1))
 }
 
 // SuggestSibling suggests a command in the same group that users often mean when they type cmd with missing
