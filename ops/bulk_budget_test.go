@@ -129,8 +129,8 @@ func TestScanUsesFewRequestsAtHighLatency(t *testing.T) {
 	c, _ := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpMultiRead {
 			frames.Add(1)
-		} else if r.Path == "/t" {
-			time.Sleep(5 * time.Millisecond) // simulate network latency
+		} else if !strings.HasPrefix(r.Path, "/t/a/") {
+			time.Sleep(5 * time.Millisecond) // simulate network latency, also while the server's type is detected
 		}
 		return faultproxy.Fate{}
 	}})

@@ -62,6 +62,7 @@ func TestServerErrorCodeGivesSameResultForSingleAndMultiRequests(t *testing.T) {
 		t.Run(k.code.Error(), func(t *testing.T) {
 			with := func(op wire.Op, fate faultproxy.Fate) *ops.Conn {
 				c, _ := behindProxy(t, direct, faultFirstRequests(1, op, fate))
+				c.DetectServers(ctx) // until then, a small bulk read does not use multiRead
 				return c
 			}
 			check := func(what string, err, want error) {

@@ -32,9 +32,13 @@ func TestMissingZnodeNeedsNoSuggestionIfStderrIsDiscarded(t *testing.T) {
 
 // The completion scripts of all shells ask for a slash after the znodes that have children.
 func TestCompletionClosesItsSessionWithTheLastRead(t *testing.T) {
+	testkind.Timed(t) // a completion gives up after two seconds, and the proxy holds back each reply
 	testkind.SkipIfShort(t)
-	t.Parallel()
 	fixture := newRoundTripFixture(t)
+	for _, line := range []string{"__complete get /app/", "__complete lock run /"} {
+		checkRoundTrips(t, line, fixture.mustRun(t, line), 2)
+	}
+
 	fixture.env = []string{"ZOOCTL_COMPLETE_PARENTS=1"}
 	for _, path := range []string{"/app/b", "/app/b/child", "/app/c", "/app/c/" + recipelayout.Placeholder} {
 		must.Get(fixture.conn.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)

@@ -169,8 +169,6 @@ func TestCommandsMakeNoMoreNetworkRoundTripsThanExpected(t *testing.T) {
 		{"stat /app", 2},
 		{"get /app /app/a", 3},
 		{"counter get /counter", 2},
-		{"__complete get /app/", 2},
-		{"__complete lock run /", 2},
 		{"lock run /lock -- true", 4},
 		{"lock run /lock --try -- true", 5},
 		{"lock run /new -- true", 5},
