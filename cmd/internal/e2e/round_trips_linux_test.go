@@ -431,9 +431,9 @@ func TestQueueWorkerAvoidsReadingItemsTwice(t *testing.T) {
 	assert.NotEqual(t, items, rereads, "the worker should not reread every item before deleting it: %v", res.roundTrips)
 }
 
-// Claiming a queue item reads its value, which can be as large as --maxbuffer. Claiming too many items at once could
+// The value of a queue item can be as large as --maxbuffer. Reading too many values before their sizes are known could
 // exhaust the server's heap.
-func TestLargerMaxbufferFlagMakesQueueWorkerClaimFewerItemsAtOnce(t *testing.T) {
+func TestLargerMaxbufferFlagMakesQueueWorkerReadFewerValuesWithItsClaims(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -443,13 +443,17 @@ func TestLargerMaxbufferFlagMakesQueueWorkerClaimFewerItemsAtOnce(t *testing.T) 
 		fixture.fillQueue(t, 20)
 		res := fixture.mustRun(t, "queue work /queue --until-empty -j 64 "+flags+" -- true")
 
-		most := 0
+		var most int
+		var requests []wire.Op
 		for _, f := range res.roundTrips {
-			most = max(most, strings.Count(string(f.bytes), "/try")/2)
+			if claims := strings.Count(string(f.bytes), "/try") / 2; claims > most {
+				most, requests = claims, f.requests
+			}
 		}
-		if most != want {
-			t.Errorf("%q: %d claims in one round trip, want %d", flags, most, want)
-		}
+
+		reads := slices.DeleteFunc(slices.Clone(requests), func(op wire.Op) bool { return op != wire.OpGetData })
+		assert.Equal(t, 16, most, "%q: claims in one round trip", flags)
+		assert.Len(t, reads, want, "%q: values read in that round trip: %v", flags, res.roundTrips)
 	}
 }
 
