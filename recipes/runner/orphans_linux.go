@@ -113,25 +113,44 @@ func awaitProcessExit(pid int) {
 }
 
 // children returns the children of this program that belong to the job.
-func (t *orphanTracker) children() []int {
+func (t *orphanTracker) children() []int { return t.childrenFrom(listChildren) }
+
+func listChildren() []int {
 	ownChildren.forking.Lock() // wait until concurrent startChild calls have registered their children
-	children := watchdog.Children(os.Getpid())
-	ownChildren.forking.Unlock()
+	defer ownChildren.forking.Unlock()
+	return watchdog.Children(os.Getpid())
+}
 
-	orphanTrackers.mu.Lock()
-	group := t.group
-	alone := t.ownsUnknownOrphans()
-	orphanTrackers.mu.Unlock()
+// maxListings limits how often childrenFrom lists the children, because other jobs may exit continuously.
+const maxListings = 4
 
-	return slices.DeleteFunc(children, func(pid int) bool {
-		p, exists := watchdog.Inspect(pid)
-		if !exists || !t.belongsToJob(p, group, alone) {
-			delete(t.known, pid)
-			return true
+// childrenFrom calls list, and returns the processes that belong to the job. If one has been reaped in the meantime,
+// it calls list again: this program has adopted the children of that process, and they would miss their signal.
+func (t *orphanTracker) childrenFrom(list func() []int) (children []int) {
+	for range maxListings {
+		children = list()
+
+		orphanTrackers.mu.Lock()
+		group := t.group
+		alone := t.ownsUnknownOrphans()
+		orphanTrackers.mu.Unlock()
+
+		outdated := false
+		children = slices.DeleteFunc(children, func(pid int) bool {
+			p, exists := watchdog.Inspect(pid)
+			outdated = outdated || !exists
+			if !exists || !t.belongsToJob(p, group, alone) {
+				delete(t.known, pid)
+				return true
+			}
+			t.known[pid] = p.Began
+			return false
+		})
+		if !outdated {
+			break
 		}
-		t.known[pid] = p.Began
-		return false
-	})
+	}
+	return children
 }
 
 // ownsUnknownOrphans reports whether an orphan without a known group or marker belongs to the job. That requires that
