@@ -3,6 +3,8 @@
 package repl_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -46,10 +48,20 @@ func TestSessionExpiryNoticeListsLostEphemerals(t *testing.T) {
 	t.Parallel()
 	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
 	e := clustertest.New(t)
-	w := shellOn(t, e.Servers())
+	proxy := e.Proxy()
+	w := shellOn(t, proxy.Servers())
 	w.Send("create -e /here x\r")
 	w.Shows("\n/here\n")
 	w.Send("say half")
+
+	// The shell asks for its ephemeral znodes in the background, so that the prompt does not wait.
+	testwait.Until(t, "the shell has learned of its ephemeral znode", func() bool {
+		created := false
+		return slices.ContainsFunc(proxy.Trace(), func(l clustertest.TraceLine) bool {
+			created = created || strings.HasPrefix(l.Op, "create")
+			return created && l.Op == "getEphemerals"
+		})
+	})
 
 	conn := e.Connect()
 	stat, err := conn.Stat(t.Context(), "/here")
