@@ -127,12 +127,15 @@ func (s *scenario) checkStop(t *testing.T, servers string) {
 
 func (s *scenario) awaitSigterm() (slot string) {
 	s.until("SIGTERM", func() bool {
+		// Check this first. Otherwise the job could receive SIGTERM and exit between the two checks.
+		isOver := s.exists("slot-a/overlap") || !s.isWorking("slot-a")
+
 		for _, slot = range []string{"slot-a", "slot-b"} {
 			if s.exists(slot + "/terms") {
 				return true
 			}
 		}
-		if s.exists("slot-a/overlap") || !s.isWorking("slot-a") {
+		if isOver {
 			s.t.Fatalf("the job exited or lost its lock without receiving SIGTERM; overlap with the next holder: %v", s.exists("slot-a/overlap"))
 		}
 		return false
