@@ -27,9 +27,9 @@
 // # Scenarios
 //
 // Each test is one scenario, named after the guarantee that it checks. In every scenario, a client must make
-// progress or fail once the faults are over, and must not send more than 1,000 requests in four seconds. In
-// half of the runs, clients that update counters, push items or submit tasks continue on a new session after
-// an expiry, as the commands do.
+// progress or fail once the faults are over, and must not send more than 1,000 requests in four seconds, apart
+// from those that [Process.Excuse] attributes to its work. In half of the runs, clients that update counters, push
+// items or submit tasks continue on a new session after an expiry, as the commands do.
 //
 // To add a scenario, pass a function to [Run]. It starts processes with [World.StartClient] and [World.StartService],
 // acts through World.Operator, and reports a violated guarantee with [World.Failf].
