@@ -24,7 +24,7 @@ func Prefetch[ACL any](ctx context.Context, paths []string, inherited func(ctx c
 		seen[child] = true
 	}
 
-	// A single parent gains nothing, and a failed lookup would be repeated.
+	// With one parent there are no lookups to overlap, so leave it to the caller.
 	byParent := make(map[string]ACL)
 	if len(children) < 2 {
 		return byParent

@@ -14,8 +14,8 @@ const (
 	// firstStartLimit is how long a leader's job may at first take to pass a health check while a standby waits.
 	firstStartLimit = 5 * time.Minute
 
-	// startLimitGrowth multiplies the limit each time that it ends a job. A service that is merely slow therefore
-	// starts in the end, and a mistyped check causes ever fewer restarts.
+	// startLimitGrowth is the factor by which the limit grows after a job has exceeded it. A slow service then gets
+	// enough time in a later term, and a check that can never pass causes fewer and fewer restarts.
 	startLimitGrowth = 4
 )
 
