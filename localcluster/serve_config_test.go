@@ -134,3 +134,14 @@ func TestPeerPortBeyondLoopbackNeedsSecretFile(t *testing.T) {
 		assert.Equal(t, secret, string(s.cfg.Secret), "secret of the server")
 	}
 }
+
+func TestRandomSecretFileKeepsItsLineEndings(t *testing.T) {
+	t.Parallel()
+	const secret = "\x9c\x01 random\r\nbytes \xe4\x07"
+	file := filepath.Join(t.TempDir(), "secret")
+	require.NoError(t, os.WriteFile(file, []byte(secret), 0o600))
+
+	s := configuredRunner(t, twoMembers, "zooctl.secretFile="+file)
+	require.NoError(t, s.loadSecret(t.Context()))
+	assert.Equal(t, secret, string(s.cfg.Secret), "secret of the server")
+}

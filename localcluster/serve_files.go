@@ -141,11 +141,11 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 	}
 
 	if name := s.zooCfg.SecretFile; name != "" {
-		text, err := readConfigFile(name)
+		text, err := readStoreFile(name)
 		if err != nil {
 			return configFileError(err)
 		}
-		text = strings.TrimSpace(text)
+		text = strings.TrimSpace(string(plaintext.Secret([]byte(text))))
 		if len(text) < minSecretLen {
 			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecretLen)
 		}

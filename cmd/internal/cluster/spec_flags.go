@@ -92,7 +92,7 @@ func (s *secretFlag) Set(text string) error {
 		return errors.New("expected @FILE or env:VAR, so that other users do not see the password")
 	}
 
-	data, err := plaintext.ReadFile(name, maxSecretBytes)
+	data, err := plaintext.DecodeFile(name, maxSecretBytes)
 	if err != nil {
 		return err
 	}

@@ -69,7 +69,13 @@ func normalizeLines(text []byte) []byte {
 // Secret extracts a secret from a file's content. It strips the byte-order mark, final line ending and
 // trailing blank lines that editors add. Spaces on the secret's own line are preserved.
 func Secret(data []byte) []byte {
-	text := Normalize(data)
+	// A secret of random bytes can contain CR LF by chance. Changing it would change the identity.
+	text := decode(data)
+	isBinary := bytes.ContainsFunc(text, func(r rune) bool { return r < '\t' })
+	if !isBinary {
+		text = normalizeLines(text)
+	}
+
 	end := len(bytes.TrimRight(text, " \t\r\n"))
 	if end == 0 {
 		return nil

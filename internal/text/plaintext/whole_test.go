@@ -28,6 +28,17 @@ func TestReadingASecretStripsByteOrderMarkAndTrailingNewlines(t *testing.T) {
 	}
 }
 
+func TestSecretNormalizesLineEndingsOnlyInText(t *testing.T) {
+	for file, want := range map[string]string{
+		"a:b\r\nc\r\n":                   "a:b\nc",
+		"a:\x01b\r\nc\n":                 "a:\x01b\r\nc",
+		"a:\x00\n\ufeffb":                "a:\x00\n\ufeffb",
+		utf16Of("\ufeffa:b\r\nc", false): "a:b\nc",
+	} {
+		assert.Equal(t, want, string(plaintext.Secret([]byte(file))), "Secret(%q)", file)
+	}
+}
+
 func TestReadFileNormalizesLinesAndDecodeFileKeepsThem(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "file")
 	for _, test := range []struct{ file, normalized, decoded string }{
