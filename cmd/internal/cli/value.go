@@ -46,7 +46,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	switch {
 	case byFile && len(args) > 0:
 		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
-	case v.IsStdin(args):
+	case v.IsStdin(args), v.File == "/dev/stdin": // in the shell, the device is not the command's stdin
 		data, err = readLimited(input.Reader(cmd.Context(), a.IO.In), limit)
 		return data, true, v.wrapError(cmd, path, err)
 	case byFile:
