@@ -28,8 +28,7 @@ znode.
 other shells and commands, run 'context use'.
 
 If you specify the server addresses of a context that you used earlier in the shell, the
-context's read-only or protected setting still applies. In an interactive shell, so do its
-credentials.`,
+context's credentials and its read-only or protected setting still apply.`,
 		Example: `  use prod
   use zk1:2181/app`,
 		GroupID:           cli.GroupShell,
