@@ -4,6 +4,7 @@ package job
 
 import (
 	"fmt"
+	"syscall"
 	"testing"
 	"time"
 
@@ -72,6 +73,23 @@ func TestSuccessCountsIfOnlySentinelIsSignalled(t *testing.T) {
 
 		cmd := shellCommand(fmt.Sprintf("kill -%s %d", signal, d.sentinel.PID))
 		assert.Equal(t, Done, Attempt{Command: cmd}.Run(ctx).Verdict, "verdict after SIG%s", signal)
+	}
+}
+
+// A log rotation may send SIGUSR1 to every process of a unit while the worker is idle.
+func TestSuccessCountsIfAnotherSignalHasKilledSentinel(t *testing.T) {
+	t.Parallel()
+
+	for _, signal := range []syscall.Signal{syscall.SIGUSR1, syscall.SIGUSR2, syscall.SIGKILL} {
+		stopping := make(chan struct{})
+		ctx, release := WithStopDetector(t.Context(), stopping)
+		defer release()
+		d := stopDetectorOf(ctx)
+		d.ensureSentinel()
+		require.NoError(t, syscall.Kill(d.sentinel.PID, signal), "signal the sentinel")
+
+		close(stopping)
+		assert.Equal(t, Done, Attempt{Command: shellCommand("true")}.Run(ctx).Verdict, "verdict after signal %q", signal)
 	}
 }
 
