@@ -124,7 +124,7 @@ func (f *lockHoldFlags) holdLock(a *cli.App, cmd *cobra.Command, path string, an
 		}
 
 		return f.lock.Hold(ctx, c, func(held *recipes.Held) error {
-			warnOfShortGrace(a, f.lock.Grace, held)
+			warnOfShortGrace(a, f.lock.Grace, script.Term, held)
 			return script.Keep(ctx, held, func(file string) error {
 				defer answer()
 				_ = owner.Record(file) // only the warning above depends on it
@@ -148,11 +148,18 @@ func (f *lockHoldFlags) heldScript(a *cli.App, cmd *cobra.Command) holding.Scrip
 }
 
 // warnOfShortGrace warns if the session timeout is too short for the grace period that the user requested.
-func warnOfShortGrace(a *cli.App, requested time.Duration, held *recipes.Held) {
-	if grace := held.Grace(); grace < requested {
-		a.IO.Notice(fmt.Sprintf("--grace %v is reduced to %v by the session timeout of %v, so a longer step may overlap with the next holder; "+
-			"raise --session-timeout, or write with --fenced", requested, grace.Truncate(time.Millisecond), held.Conn().SessionTimeout()))
+func warnOfShortGrace(a *cli.App, requested time.Duration, term holding.Term, held *recipes.Held) {
+	grace := held.Grace()
+	if grace >= requested {
+		return
 	}
+
+	effect := "a lost lock terminates a longer step; raise --session-timeout, or pass --term=false and write with --fenced"
+	if term == holding.TermNever {
+		effect = "a longer step may overlap with the next holder; raise --session-timeout, or write with --fenced"
+	}
+	a.IO.Notice(fmt.Sprintf("--grace %v is reduced to %v by the session timeout of %v, so %s",
+		requested, grace.Truncate(time.Millisecond), held.Conn().SessionTimeout(), effect))
 }
 
 // lockFileDir returns the directory for lock files, through which a script checks and releases its locks. It
