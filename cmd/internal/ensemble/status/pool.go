@@ -84,19 +84,22 @@ func wasPostponed(task znode) bool {
 // task IDs to the paths of their descriptors. Tasks that have finished in the meantime are omitted.
 //
 // Each assignment and each attempt recreates a task's descriptor, so only the payload's znode has the right age. The
-// descriptor stands in for a payload that someone has deleted.
+// descriptor stands in for a payload that someone has deleted, or that a monitoring user may not read.
 func (r *reader) readSubmissions(pool string, descriptors map[string]string) ([]znode, bool) {
 	ids := slices.Sorted(maps.Keys(descriptors))
-	payloads, ok := r.readZnodes(childPaths(ops.Join(pool, recipelayout.PoolTasks), ids), wantStat)
-	if !ok || len(payloads) == len(ids) {
-		return payloads, ok
+	paths := childPaths(ops.Join(pool, recipelayout.PoolTasks), ids)
+
+	var payloads []znode
+	var standIns []string
+	for i, f := range r.fetch(paths, wantStat) {
+		if f.Err == nil {
+			payloads = append(payloads, znode{paths[i], ids[i], f})
+		} else {
+			standIns = append(standIns, descriptors[ids[i]])
+		}
 	}
 
-	missing := maps.Clone(descriptors)
-	for _, z := range payloads {
-		delete(missing, z.name)
-	}
-	others, ok := r.readZnodes(slices.Sorted(maps.Values(missing)), wantStat)
+	others, ok := r.readZnodes(standIns, wantStat)
 	return append(payloads, others...), ok
 }
 

@@ -56,6 +56,24 @@ func TestPoolTaskAgesFromItsSubmission(t *testing.T) {
 	}
 }
 
+func TestPoolStatusNeedsNoAccessToPayloads(t *testing.T) {
+	t.Parallel()
+	c := connect(t)
+
+	createZnodes(t, c, "/private", poolTree+" !p/tasks/t p/waiting/t={}")
+	queued := must.Get(c.Stat(t.Context(), "/private/p/waiting/t"))(t)
+
+	pool := collect(t, c, "/private", 0).Jobs[0]
+	oldest, _ := pool.Oldest.Get()
+	backlog, _ := pool.Backlog.Get()
+	assert.EqualValues(t, "waiting", pool.State, "state with an unreadable payload")
+	assert.Equal(t, queued.Created().UTC(), oldest, "start of the longest wait")
+	assert.Equal(t, 1, backlog, "backlog")
+
+	createZnodes(t, c, "/hidden", poolTree+" !p/tasks/t !p/waiting/t={}")
+	assert.EqualValues(t, "unknown", collect(t, c, "/hidden", 0).Jobs[0].State, "state if the descriptor is unreadable too")
+}
+
 func TestFinishedItemsAreNotCountedOnClickHouseKeeper(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
