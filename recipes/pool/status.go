@@ -151,6 +151,8 @@ type Line struct {
 	Input string `json:"input,omitempty" yaml:"input,omitempty"`
 	// Payload is set for a dead task, and by [ReadInputs] for an unfinished one.
 	Payload []byte `json:"-" yaml:"-"`
+	// Problem says why [ReadInputs] could not read the payload.
+	Problem string `json:"problem,omitempty" yaml:"problem,omitempty"`
 }
 
 // maxInputPreview limits the number of payload characters in [Line.Input].
@@ -203,7 +205,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 }
 
 // ReadInputs sets Input and Payload for the unfinished tasks in lines, which is a result of [List]. It skips tasks
-// that have finished since then.
+// that have finished since then, and sets Problem for those whose payload the client may not read.
 func ReadInputs(ctx context.Context, c *ops.Conn, path string, lines []Line) error {
 	p := newPool(c, path)
 
@@ -223,7 +225,7 @@ func ReadInputs(ctx context.Context, c *ops.Conn, path string, lines []Line) err
 
 	for i, f := range found {
 		if f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
-			return &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
+			unfinished[i].Problem = f.Err.Error()
 		}
 		unfinished[i].Input = elide.Preview(f.Data, maxInputPreview)
 		unfinished[i].Payload = f.Data

@@ -25,6 +25,19 @@ type Entry struct {
 	By     string     `json:"by,omitempty"`     // name of the consumer that has claimed the item
 
 	Started *time.Time `json:"started,omitempty"` // when the consumer claimed the item
+
+	// Problem says why [Queue.ListWithData] could not read the item or its claim.
+	Problem string `json:"problem,omitempty"`
+
+	denied error // the failed read that Problem describes
+}
+
+// recordDenied records that a znode of the entry is unreadable. It ignores a znode that was deleted.
+func (e *Entry) recordDenied(path string, err error) {
+	if !errors.Is(err, ops.ErrNoNode) {
+		e.Problem = err.Error()
+		e.denied = &ops.Error{Op: "get", Path: path, Err: err}
+	}
 }
 
 // The states of an entry.
@@ -61,14 +74,24 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 		}
 	}
 
-	if long {
-		_, err = q.fillDetails(ctx, all, ops.Want{Stat: true})
+	if !long {
+		return all, nil
 	}
-	return all, err
+
+	if _, err := q.fillDetails(ctx, all, ops.Want{Stat: true}); err != nil {
+		return nil, err
+	}
+	for _, e := range all {
+		if e.denied != nil {
+			return nil, e.denied
+		}
+	}
+	return all, nil
 }
 
 // ListWithData is like List with long set, but also returns the data of each item. The data is nil for an item
-// that was finished during the call, and is the znode's raw value if that does not hold exactly one item.
+// that was finished during the call, and is the znode's raw value if that does not hold exactly one item. An
+// unreadable item does not fail the call, but has [Entry.Problem] set.
 func (q *Queue) ListWithData(ctx context.Context) ([]Entry, [][]byte, error) {
 	all, err := q.List(ctx, false)
 	if err != nil {
@@ -96,18 +119,19 @@ func (q *Queue) fillDetails(ctx context.Context, all []Entry, want ops.Want) ([]
 	for i, e := range all {
 		paths[i] = e.Path
 	}
-	found, err := q.readUnlessDeleted(ctx, paths, want)
+	found, err := q.readAll(ctx, paths, want)
 	if err != nil {
 		return nil, err
 	}
 
 	var taken []*Entry
 	for i, f := range found {
+		e := &all[i]
 		if f.Err != nil {
+			e.recordDenied(paths[i], f.Err)
 			continue
 		}
 
-		e := &all[i]
 		e.Tries = max(attemptCount(f.Stat), 0)
 		e.Size = int(f.Stat.DataLength)
 		e.Pushed = new(f.Stat.Created())
@@ -124,29 +148,21 @@ func (q *Queue) fillClaims(ctx context.Context, taken []*Entry) error {
 	for i, e := range taken {
 		paths[i] = q.claimPath(e.Name)
 	}
-	claims, err := q.readUnlessDeleted(ctx, paths, ops.Want{Data: true})
+	claims, err := q.readAll(ctx, paths, ops.Want{Data: true})
 	if err != nil {
 		return err
 	}
 
 	for i, claim := range claims {
-		if claim.Err == nil {
-			taken[i].By = string(claim.Data)
-			taken[i].Started = new(claim.Stat.Created())
+		if claim.Err != nil {
+			taken[i].recordDenied(paths[i], claim.Err)
+			continue
 		}
+
+		taken[i].By = string(claim.Data)
+		taken[i].Started = new(claim.Stat.Created())
 	}
 	return nil
-}
-
-// readUnlessDeleted is like readAll, but fails if a znode exists and cannot be read.
-func (q *Queue) readUnlessDeleted(ctx context.Context, paths []string, want ops.Want) ([]ops.Found, error) {
-	found, err := q.readAll(ctx, paths, want)
-	for i, f := range found {
-		if f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
-			return nil, &ops.Error{Op: "get", Path: paths[i], Err: f.Err}
-		}
-	}
-	return found, err
 }
 
 // Counts holds the number of items in each state.

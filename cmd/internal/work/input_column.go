@@ -29,6 +29,14 @@ func withInputColumn[T any](a *cli.App, limit int, input func(T) []byte, columns
 	return slices.Insert(columns, index, render.Column[T]{Name: "input", Cell: func(row T) any { return previewInput(input(row), limit) }})
 }
 
+// inputOrProblem returns the text for an input column. An input that could not be read must not look empty.
+func inputOrProblem(input []byte, problem string) []byte {
+	if len(input) == 0 && problem != "" {
+		return []byte("(" + problem + ")")
+	}
+	return input
+}
+
 // previewInput returns input as one line of at most limit characters. It omits the middle, because paths and URLs
 // often differ only at the end.
 func previewInput(input []byte, limit int) string {

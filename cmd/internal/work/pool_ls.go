@@ -109,7 +109,8 @@ func tasksTable(a *cli.App, lines []pool.Line, backlog *waitreason.Backlog) rend
 
 	hasInput := slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
 	if a.IO.Output == "wide" || (a.IO.Terminal && hasInput) {
-		columns = withInputColumn(a, maxInputInTable, func(l pool.Line) []byte { return l.Payload }, columns)
+		input := func(l pool.Line) []byte { return inputOrProblem(l.Payload, l.Problem) }
+		columns = withInputColumn(a, maxInputInTable, input, columns)
 	}
 	return render.Table[pool.Line]{Rows: render.Rows(lines), Columns: columns}
 }

@@ -85,6 +85,14 @@ type listedItem struct {
 	input []byte
 }
 
+// detail returns the cell for a value from the item's znode, or "-" if that znode was not read.
+func (e listedItem) detail(value any) any {
+	if e.Pushed == nil {
+		return "-"
+	}
+	return value
+}
+
 // listQueueItems lists a queue. It reads the values of the items only if the output shows them.
 func listQueueItems(ctx context.Context, a *cli.App, q *queue.Queue, long bool) ([]listedItem, error) {
 	isStructured := display.IsStructured(a.IO.Output)
@@ -106,7 +114,7 @@ func listQueueItems(ctx context.Context, a *cli.App, q *queue.Queue, long bool) 
 	items := make([]listedItem, len(entries))
 	for i, e := range entries {
 		items[i].Entry = e
-		if data == nil || e.Pushed == nil { // an item that was finished meanwhile has no details
+		if data == nil || e.Pushed == nil { // an item that is unreadable or was finished meanwhile has no details
 			continue
 		}
 
@@ -137,8 +145,8 @@ func queueItemsView(a *cli.App, all []listedItem, long bool) render.View {
 	wide := a.IO.Output == "wide"
 	if long || wide {
 		columns = append(columns,
-			render.Column[listedItem]{Name: "tries", Cell: func(e listedItem) any { return e.Tries }},
-			render.Column[listedItem]{Name: "size", Cell: func(e listedItem) any { return render.Size(e.Size) }},
+			render.Column[listedItem]{Name: "tries", Cell: func(e listedItem) any { return e.detail(e.Tries) }},
+			render.Column[listedItem]{Name: "size", Cell: func(e listedItem) any { return e.detail(render.Size(e.Size)) }},
 			render.Column[listedItem]{Name: "pushed", Cell: func(e listedItem) any { return timeOrZero(e.Pushed) }},
 			render.Column[listedItem]{Name: "until", Cell: func(e listedItem) any { return timeOrZero(e.Until) }},
 			render.Column[listedItem]{Name: "worker", Cell: func(e listedItem) any { return e.By }},
@@ -146,7 +154,8 @@ func queueItemsView(a *cli.App, all []listedItem, long bool) render.View {
 	}
 	if wide {
 		columns = append(columns, render.Column[listedItem]{Name: "started", Cell: func(e listedItem) any { return timeOrZero(e.Started) }})
-		columns = withInputColumn(a, maxInputInTable, func(e listedItem) []byte { return e.input }, columns)
+		input := func(e listedItem) []byte { return inputOrProblem(e.input, e.Problem) }
+		columns = withInputColumn(a, maxInputInTable, input, columns)
 	}
 	return render.Table[listedItem]{Rows: render.Rows(all), Columns: columns}
 }
