@@ -115,7 +115,9 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 
 		isCommandLine := followsC || option == "--command" || strings.HasPrefix(arg, "--command=")
 		if isCommandLine && hasShellSyntax(strings.ReplaceAll(arg, placeholder, "")) {
-			return fmt.Errorf(`%s is not allowed in the command line after -c or --command, because the substituted text would be executed as code: use "$%s" there; if the argument is not code, put -- or another option before it, or use the variable inside sh -c '…'`, placeholder, envItem)
+			return fmt.Errorf(`%s is not allowed in the command line after -c or --command, because the substituted text would be executed as code: `+
+				`if that is shell code, use "$%s" there; in another language, pass %[1]s as a separate argument; `+
+				`if it is not code, put -- or another option before it`, placeholder, envItem)
 		}
 	}
 
