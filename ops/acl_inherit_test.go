@@ -81,3 +81,45 @@ func TestCreateInheritsFromAParentThatARivalHasJustCreated(t *testing.T) {
 	require.NoError(t, <-done, "Create")
 	assertSubtreeHasACL(t, c, "/parent", loopbackACL)
 }
+
+// A session without a login creates a lock's path before it has read the parent's ACL. If it then cannot copy that
+// ACL, the warning must give the real cause, since nobody has changed the ACL.
+func TestWarningNamesTheCauseIfALockPathCannotInherit(t *testing.T) {
+	t.Parallel()
+	const use = wire.PermAll &^ wire.PermAdmin
+	admin := ops.ACL{Perms: wire.PermAll, Scheme: "digest", ID: "admin:x1nq8J5GOJVPY6zgzhtTtA9izLc="}
+	local := func(perms wire.Perm) ops.ACL { return ops.ACL{Perms: perms, Scheme: "ip", ID: "127.0.0.1"} }
+
+	for name, tt := range map[string]struct {
+		parent []ops.ACL
+		want   string
+	}{
+		"hidden hash":         {[]ops.ACL{local(use), admin}, "the ACL of /locks cannot be copied"},
+		"no write permission": {[]ops.ACL{local(use &^ wire.PermWrite)}, "the ACL of /locks would not let this session"},
+		"usable ACL":          {[]ops.ACL{local(use)}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var warnings []string
+			ctx := t.Context()
+			c := must.Get(ops.Dial(ctx, ops.Config{
+				Servers:        []string{testzk.First(clustertest.Start(t, 1))},
+				SessionTimeout: testwait.SessionTimeout,
+				ConnectTimeout: testwait.Timeout,
+				OnMessage:      func(line string) { warnings = append(warnings, line) },
+			}))(t)
+			defer func() { _ = c.Close() }()
+			must.Get(c.Create(ctx, "/locks", nil, ops.CreateOptions{ACL: tt.parent}))(t)
+
+			must.Get(c.Recipe("/locks/job").Create(ctx, "/locks/job", nil, ops.CreateOptions{Container: true}))(t)
+
+			if tt.want == "" {
+				assert.Empty(t, warnings, "warnings")
+				assertSubtreeHasACL(t, c, "/locks", tt.parent)
+				return
+			}
+			require.Len(t, warnings, 1, "warnings")
+			assert.Contains(t, warnings[0], "the new znode /locks/job is open to every client, because "+tt.want)
+		})
+	}
+}

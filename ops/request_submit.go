@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -207,6 +208,13 @@ func (a *aclResolver) recordReplies(replies []callOutcome) (changed bool) {
 func (a *aclResolver) correctACLs(ctx context.Context, s *txnWithReads, sent []wire.MultiOp) {
 	a.warnings = nil
 	wanted, err := a.assignACLs(ctx, s.txn)
+
+	// The session may have assumed an open parent, so a refusal does not mean that the parent's ACL has changed.
+	if last := len(wanted) - 1; isInheritError(err) && isOpenACL(sent[last].Create.ACL) {
+		const format = "the new znode %s is open to every client, because %v; grant this session all permissions there, or set --default-acl"
+		a.warnings = append(a.warnings, fmt.Sprintf(format, a.displayPath(s.results[last].Path), err))
+		return
+	}
 
 	if err == nil {
 		err = await.ForEach(ctx, len(sent), func(ctx context.Context, i int) error {
