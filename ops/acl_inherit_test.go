@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -122,4 +123,21 @@ func TestWarningNamesTheCauseIfALockPathCannotInherit(t *testing.T) {
 			assert.Contains(t, warnings[0], "the new znode /locks/job is open to every client, because "+tt.want)
 		})
 	}
+}
+
+// A queue push creates its token, deletes it and creates it again in one transaction. A session without a login
+// restricts the token afterwards. It cannot do that twice if the inherited ACL lacks the admin permission.
+func TestZnodeThatIsCreatedTwiceInheritsItsACLOnce(t *testing.T) {
+	t.Parallel()
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c, ctx := testzk.Dial(t, p.Addr), t.Context()
+	noAdmin := []ops.ACL{{Perms: wire.PermAll &^ wire.PermAdmin, Scheme: "ip", ID: "127.0.0.1"}}
+	must.Get(c.Create(ctx, "/q", nil, ops.CreateOptions{ACL: noAdmin}))(t)
+
+	create := ops.CreateOp("/q/token", nil, ops.CreateOptions{})
+	p.Counts()
+	must.Get(c.Recipe("/q").Multi(session.AssumeOpenACL(ctx), []ops.Op{create, ops.DeleteOp("/q/token", ops.Any), create}))(t)
+
+	assert.Equal(t, 1, p.Counts()[wire.OpSetACL], "setACL requests")
+	assertSubtreeHasACL(t, c, "/q", noAdmin)
 }

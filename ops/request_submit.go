@@ -217,8 +217,17 @@ func (a *aclResolver) correctACLs(ctx context.Context, s *txnWithReads, sent []w
 	}
 
 	if err == nil {
+		// A transaction can create a znode, delete it and create it again. Only the last one exists, and a second
+		// setACL would fail if the first has taken away the admin permission.
+		lastCreate := make(map[string]int)
+		for i, op := range sent {
+			if isCreate(op.Op) {
+				lastCreate[s.results[i].Path] = i
+			}
+		}
+
 		err = await.ForEach(ctx, len(sent), func(ctx context.Context, i int) error {
-			if slices.Equal(wanted[i].Create.ACL, sent[i].Create.ACL) {
+			if lastCreate[s.results[i].Path] != i || slices.Equal(wanted[i].Create.ACL, sent[i].Create.ACL) {
 				return nil
 			}
 			req := &wire.SetACLRequest{Path: s.results[i].Path, ACL: wanted[i].Create.ACL}
