@@ -68,26 +68,15 @@ func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.Defaul
 
 // mayAssumeOpenACL reports whether a recipe's transaction may skip the round trip that reads an ACL first. An
 // unauthenticated session can rarely write below a restricted path, so the assumption is almost always right.
-// It is made only for znodes that hold nothing sensitive, such as those in a lock's queue.
+// It is made only for znodes that hold nothing sensitive, such as those in a lock's queue. It is not made for a
+// lock's persistent parents: other clients would inherit the open ACL for their own znodes before it is corrected.
 func (c *Conn) mayAssumeOpenACL(ctx context.Context, txn []wire.MultiOp) bool {
 	if c.hasACLSetting() || len(c.currentAuth()) > 0 || c.cfg.TLS != nil || c.cfg.Kerberos != nil {
 		return false
 	}
 	return session.AssumesOpenACL(ctx) || !slices.ContainsFunc(txn, func(op wire.MultiOp) bool {
 		isQueueEntry := op.Create.Flags == wire.FlagEphemeral|wire.FlagSequential
-		return !isQueueEntry && !isContainerOrItsParent(op, txn)
-	})
-}
-
-// isContainerOrItsParent reports whether op creates a container, or an empty ancestor of a container in txn.
-func isContainerOrItsParent(op wire.MultiOp, txn []wire.MultiOp) bool {
-	if op.Create.Flags == wire.FlagContainer {
-		return true
-	}
-
-	isEmptyZnode := isCreate(op.Op) && len(op.Create.Data) == 0
-	return isEmptyZnode && slices.ContainsFunc(txn, func(other wire.MultiOp) bool {
-		return other.Create.Flags == wire.FlagContainer && pathCovers(op.Create.Path, other.Create.Path, true)
+		return !isQueueEntry && op.Create.Flags != wire.FlagContainer
 	})
 }
 

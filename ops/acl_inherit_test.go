@@ -141,3 +141,24 @@ func TestZnodeThatIsCreatedTwiceInheritsItsACLOnce(t *testing.T) {
 	assert.Equal(t, 1, p.Counts()[wire.OpSetACL], "setACL requests")
 	assertSubtreeHasACL(t, c, "/q", noAdmin)
 }
+
+// A rival that finds a new parent open creates open znodes below it, and nothing restricts those afterwards. The
+// persistent parents of a lock must therefore have their ACL from the start, even if the session has no login.
+func TestPersistentParentsOfALockAreNeverOpen(t *testing.T) {
+	t.Parallel()
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c, ctx := testzk.Dial(t, p.Addr), t.Context()
+	must.Get(c.Create(ctx, "/private", nil, ops.CreateOptions{ACL: loopbackACL}))(t)
+
+	p.Counts()
+	must.Get(c.Recipe("/private/app/lock").Multi(ctx, []ops.Op{
+		ops.CreateOp("/private/app", nil, ops.CreateOptions{}),
+		ops.CreateOp("/private/app/lock", nil, ops.CreateOptions{Container: true}),
+		ops.CreateOp("/private/app/lock/n-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}),
+	}))(t)
+
+	counts := p.Counts()
+	assert.Zero(t, counts[wire.OpSetACL], "ACLs that were corrected after the znodes were created")
+	assert.Equal(t, 1, counts[wire.OpGetACL], "ACLs read")
+	assertSubtreeHasACL(t, c, "/private", loopbackACL)
+}

@@ -172,9 +172,9 @@ func TestCommandsMakeNoMoreNetworkRoundTripsThanExpected(t *testing.T) {
 		{"lock run /lock -- true", 4},
 		{"lock run /lock --try -- true", 5},
 		{"lock run /new -- true", 5},
-		{"lock run /several/new/parents -- true", 5},
-		{"elect run /lock -- true", 5}, // one round trip sets a watch while the job is already running
-		{"elect run /other/new/parents -- true", 6},
+		{"lock run /several/new/parents -- true", 6}, // one round trip reads the ACL that the persistent parents inherit
+		{"elect run /lock -- true", 5},               // one round trip sets a watch while the job is already running
+		{"elect run /other/new/parents -- true", 7},
 		{"lock run /lock --once-per 1d -- true", 8},
 		{"lock run /daily --once-per 1d -- true", 8},
 		{"semaphore run /permits --permits 2 -- true", 6}, // one round trip sets a watch while the job is already running
