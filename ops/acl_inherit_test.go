@@ -120,7 +120,7 @@ func TestWarningNamesTheCauseIfALockPathCannotInherit(t *testing.T) {
 				return
 			}
 			require.Len(t, warnings, 1, "warnings")
-			assert.Contains(t, warnings[0], "the new znode /locks/job is open to every client, because "+tt.want)
+			assert.Contains(t, warnings[0], "the new znode /locks/job is open to every client: "+tt.want)
 		})
 	}
 }

@@ -211,7 +211,7 @@ func (a *aclResolver) correctACLs(ctx context.Context, s *txnWithReads, sent []w
 
 	// The session may have assumed an open parent, so a refusal does not mean that the parent's ACL has changed.
 	if last := len(wanted) - 1; isInheritError(err) && isOpenACL(sent[last].Create.ACL) {
-		const format = "the new znode %s is open to every client, because %v; grant this session all permissions there, or set --default-acl"
+		const format = "the new znode %s is open to every client: %v; grant this session all permissions there, or set --default-acl"
 		a.warnings = append(a.warnings, fmt.Sprintf(format, a.displayPath(s.results[last].Path), err))
 		return
 	}
