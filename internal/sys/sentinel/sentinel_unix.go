@@ -10,8 +10,9 @@ import (
 )
 
 // shellScript waits for an empty line on stdin, and answers every other line with a newline. It clears TMOUT so that
-// bash does not time out, and traps SIGQUIT to avoid a core file.
-const shellScript = `trap 'exit 131' QUIT; TMOUT=; while read witness && [ "$witness" ]; do echo; done` // not advice: a shell runs it
+// bash does not time out, and traps SIGQUIT to avoid a core file. It ignores the signals that a log rotation may send to
+// all processes of a service.
+const shellScript = `trap 'exit 131' QUIT; trap '' USR1 USR2; TMOUT=; while read witness && [ "$witness" ]; do echo; done` // not advice: a shell runs it
 
 // IsShell reports whether argv is the command line of a shell sentinel.
 func IsShell(argv []string) bool { return len(argv) == 3 && argv[2] == shellScript }

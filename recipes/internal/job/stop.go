@@ -3,6 +3,7 @@ package job
 import (
 	"context"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -29,7 +30,7 @@ type stopDetector struct {
 
 	mu        sync.Mutex
 	sentinel  *sentinel.Sentinel
-	signalled bool // a stop signal has terminated a sentinel
+	signalled bool // a signal has terminated a sentinel
 	closed    bool
 }
 
@@ -74,8 +75,8 @@ func (d *stopDetector) close() {
 	d.replaceSentinel()
 }
 
-// replaceSentinel stops the current sentinel and sets d.signalled if a stop signal had terminated it. Unless d
-// is closed, a new sentinel is started first, so that no signal is missed.
+// replaceSentinel stops the current sentinel and sets d.signalled if a signal had terminated it. Unless d is
+// closed, a new sentinel is started first, so that no signal is missed.
 func (d *stopDetector) replaceSentinel() {
 	old := d.sentinel
 	d.sentinel = nil
@@ -83,12 +84,7 @@ func (d *stopDetector) replaceSentinel() {
 		d.sentinel, _ = sentinel.Start(sentinel.Options{Group: sentinel.OwnSession, Env: os.Environ(), Answers: true})
 		d.closed = d.sentinel == nil
 	}
-	d.signalled = isStopSignal(old.Finish()) || d.signalled
-}
-
-// isStopSignal reports whether s can stop a worker. Other signals kill a sentinel too, perhaps long before the stop.
-func isStopSignal(s syscall.Signal) bool {
-	return s == syscall.SIGTERM || s == syscall.SIGINT || s == syscall.SIGHUP || s == syscall.SIGQUIT
+	d.signalled = old.Finish() != 0 || d.signalled
 }
 
 // wasInterrupted reports whether the worker's stop signal reached a command that exited after running for the
@@ -100,7 +96,8 @@ func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, r
 	if d == nil || out.Code == 128+int(syscall.SIGKILL) {
 		return false
 	}
-	if out.Caught != 0 || isStopSignal(syscall.Signal(out.Code-128)) {
+	stopSignals := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT}
+	if out.Caught != 0 || slices.Contains(stopSignals, syscall.Signal(out.Code-128)) {
 		return d.stopsWithin(stopReactionTime)
 	}
 

@@ -76,20 +76,24 @@ func TestSuccessCountsIfOnlySentinelIsSignalled(t *testing.T) {
 	}
 }
 
-// A log rotation may send SIGUSR1 to every process of a unit while the worker is idle.
-func TestSuccessCountsIfAnotherSignalHasKilledSentinel(t *testing.T) {
+// A log rotation may send SIGUSR1 to every process of a unit, long before the worker is stopped.
+func TestReloadSignalNeitherHidesNorImitatesStopSignal(t *testing.T) {
 	t.Parallel()
 
-	for _, signal := range []syscall.Signal{syscall.SIGUSR1, syscall.SIGUSR2, syscall.SIGKILL} {
-		stopping := make(chan struct{})
-		ctx, release := WithStopDetector(t.Context(), stopping)
-		defer release()
-		d := stopDetectorOf(ctx)
-		d.ensureSentinel()
-		require.NoError(t, syscall.Kill(d.sentinel.PID, signal), "signal the sentinel")
+	for _, reload := range []syscall.Signal{syscall.SIGUSR1, syscall.SIGUSR2} {
+		for script, want := range map[string]Verdict{": %d": Done, "kill -TERM %d": Interrupted} {
+			stopping := make(chan struct{})
+			ctx, release := WithStopDetector(t.Context(), stopping)
+			defer release()
+			d := stopDetectorOf(ctx)
+			d.ensureSentinel()
+			require.True(t, d.sentinel.IsUnsignalled(), "the sentinel must answer before the signal")
+			require.NoError(t, syscall.Kill(d.sentinel.PID, reload), "signal the sentinel")
 
-		close(stopping)
-		assert.Equal(t, Done, Attempt{Command: shellCommand("true")}.Run(ctx).Verdict, "verdict after signal %q", signal)
+			close(stopping)
+			cmd := shellCommand(fmt.Sprintf(script, d.sentinel.PID))
+			assert.Equal(t, want, Attempt{Command: cmd}.Run(ctx).Verdict, "verdict of %q after signal %q", script, reload)
+		}
 	}
 }
 
