@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -74,11 +75,13 @@ func TestStoppedWorkerRunsOrKeepsItsItem(t *testing.T) {
 
 	server := testzk.First(clustertest.Start(t, 1))
 	direct := dial(t, server)
-	push(t, openQueue(t, direct, queue.Kazoo), queue.PushOptions{}, "item")
 
 	log := newLog(t)
 	job := runner.Command{Argv: []string{"sh", "-c", `echo >>"$0"`, log}}
 	for stopAt, runs := 1, 0; runs == 0; stopAt++ {
+		// Each round has a new queue. A worker needs fewer requests on a used one, so the loop would skip some.
+		push(t, openQueue(t, direct, queue.Kazoo), queue.PushOptions{}, "item")
+
 		stop := make(chan struct{})
 		requests := 0
 		p := faultproxy.New(t, server, faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
@@ -96,5 +99,6 @@ func TestStoppedWorkerRunsOrKeepsItsItem(t *testing.T) {
 
 		runs = len(must.Get(os.ReadFile(log))(t))
 		require.Len(t, children(t, direct, "/q/entries"), 1-runs, "items after %d runs and a stop at request %d", runs, stopAt)
+		must.Get(direct.Remove(t.Context(), "/q", ops.RemoveOptions{Recursive: true}))(t)
 	}
 }

@@ -112,8 +112,8 @@
 
 - promise: Pruning a success never kills a dependent task.
   file: recipes/pool/progress.go
-  old: 'if !d.needsSave ||'
-  new: 'if true ||'
+  old: 'd.needsSave = len(d.backlog.blocked) > 0 || d.hasUnsaved'
+  new: 'd.needsSave = false'
   package: ./recipes/internal/simtest
   test: TestPoolRunsTaskWhoseSuccessfulDependenciesWerePruned
 
