@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/sys/input"
@@ -46,7 +47,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	switch {
 	case byFile && len(args) > 0:
 		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
-	case v.IsStdin(args), v.File == "/dev/stdin": // in the shell, the device is not the command's stdin
+	case v.IsStdin(args), localfile.IsStdin(v.File):
 		data, err = readLimited(input.Reader(cmd.Context(), a.IO.In), limit)
 		return data, true, v.wrapError(cmd, path, err)
 	case byFile:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/sys/input"
@@ -216,7 +217,7 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "--ttl must be greater than 0 and at most %d days", maxTTL/(24*time.Hour))
 	case background && !c.Ephemeral:
 		return cli.UsageErrorf(cmd, "--pid requires an ephemeral znode: add -e")
-	case background && c.value.IsStdin(args[1:]):
+	case background && (c.value.IsStdin(args[1:]) || localfile.IsStdin(c.value.File)):
 		return cli.UsageErrorf(cmd, "--pid cannot be used with a value from stdin: pass the value as an argument or in a file with --file")
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
@@ -61,7 +62,7 @@ comment. On success, zooctl prints the created paths. On failure, it reports whi
 // runTxn reads operations from a file or stdin, and applies them atomically.
 func runTxn(a *cli.App, cmd *cobra.Command, args []string) error {
 	in, name := a.IO.In, "stdin"
-	if len(args) == 1 && args[0] != "-" {
+	if len(args) == 1 && args[0] != "-" && !localfile.IsStdin(args[0]) {
 		f, err := input.Open(cmd.Context(), args[0])
 		if err != nil {
 			return &cli.Failure{Op: "txn", Err: cli.FileError("", args[0], err)}

@@ -44,3 +44,10 @@ func IsStdout(name string) bool {
 	fd, ok := Descriptor(name)
 	return name == "-" || name == "@-" || (ok && fd == 1)
 }
+
+// IsStdin reports whether name refers to stdin. It accepts /dev/stdin even on a system without that file. In the
+// shell, a command must not open such a name, because it would get the shell's stdin instead of its pipe.
+func IsStdin(name string) bool {
+	fd, isDescriptor := Descriptor(name)
+	return name == "/dev/stdin" || (isDescriptor && fd == 0)
+}
