@@ -18,7 +18,7 @@ type Entry struct {
 	State    string     `json:"state"`              // "waiting", "taken" or "delayed"
 	Until    *time.Time `json:"until,omitempty"`    // when a delayed item becomes available
 
-	// The remaining fields are set only if List is called with long=true.
+	// The following details are set by ListWithData, and by List with long=true.
 	Tries  int        `json:"tries,omitempty"`  // number of attempts
 	Size   int        `json:"size,omitempty"`   // size of the znode's data in bytes
 	Pushed *time.Time `json:"pushed,omitempty"` // when it was pushed

@@ -93,6 +93,14 @@ func (e listedItem) detail(value any) any {
 	return value
 }
 
+// inputCell returns the item, or the reason why its znode was not read.
+func (e listedItem) inputCell() []byte {
+	if e.Pushed == nil {
+		return inputOrProblem(nil, e.Problem)
+	}
+	return e.input
+}
+
 // listQueueItems lists a queue. It reads the values of the items only if the output shows them.
 func listQueueItems(ctx context.Context, a *cli.App, q *queue.Queue, long bool) ([]listedItem, error) {
 	isStructured := display.IsStructured(a.IO.Output)
@@ -154,8 +162,7 @@ func queueItemsView(a *cli.App, all []listedItem, long bool) render.View {
 	}
 	if wide {
 		columns = append(columns, render.Column[listedItem]{Name: "started", Cell: func(e listedItem) any { return timeOrZero(e.Started) }})
-		input := func(e listedItem) []byte { return inputOrProblem(e.input, e.Problem) }
-		columns = withInputColumn(a, maxInputInTable, input, columns)
+		columns = withInputColumn(a, maxInputInTable, listedItem.inputCell, columns)
 	}
 	return render.Table[listedItem]{Rows: render.Rows(all), Columns: columns}
 }
