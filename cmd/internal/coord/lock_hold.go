@@ -154,7 +154,7 @@ func warnOfShortGrace(a *cli.App, requested time.Duration, term holding.Term, he
 		return
 	}
 
-	effect := "a lost lock terminates a longer step; raise --session-timeout, or pass --term=false and write with --fenced"
+	effect := "a longer step is terminated if the lock is lost; raise --session-timeout, or pass --term=false and write with --fenced"
 	if term == holding.TermNever {
 		effect = "a longer step may overlap with the next holder; raise --session-timeout, or write with --fenced"
 	}
