@@ -31,7 +31,7 @@
 - promise: An outage of ZooKeeper counts as one failed health check.
   file: recipes/runner/liveness_unix.go
   old: countsAsFailure && conn != nil
-  new: 'false'
+  new: countsAsFailure && false
   package: ./recipes/runner
   test: TestChecksWaitForTheEnsembleOnlyAfterAFailure
 
