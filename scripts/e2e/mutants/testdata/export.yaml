@@ -47,14 +47,14 @@
   old: t.gone[i] = typ == wire.EventNodeDeleted
   new: t.gone[i] = t.notices[i].Deleted > 0
   package: ./ops/backup
-  test: TestStableExportIsAStateOfTheWritersHistory
+  test: TestStableExportFollowsChanges
 
-- promise: A stable export starts again if its watch has dropped events.
+- promise: A stable export notices that its watch has dropped events.
   file: ops/watch_tail_catch_up.go
   old: if c.tail.overflowed {
   new: if false {
-  package: ./ops/backup
-  test: TestStableExportTriesAgainIfTooManyZnodesHaveEvents
+  package: ./ops
+  test: TestCatchUpFailsOnlyOnceEventsAreDropped
 
 - promise: Without a watch, a stable export contains no child that is newer than its parent.
   file: ops/backup/snapshot_unwatched.go
@@ -128,7 +128,7 @@
 
 - promise: A queue's ticket counter does not block an import.
   file: ops/backup/plan_counters.go
-  old: l.want.Version = 0
-  new: l.want.Version += 0
+  old: if recipelayout.HasNoCounters(l.path, known.contains) {
+  new: if false {
   package: ./ops/backup
   test: TestImportSkipsOnlyTheCountersThatQueuesAndPoolsDoNotUse
