@@ -113,6 +113,35 @@ func TestClaimsOfLargeItemsKeepTheReplyBudget(t *testing.T) {
 	})
 }
 
+func TestConsumerSkipsTheEntriesThatAnotherOnItsQueueHasFinished(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		pushItems(ctx, w, numberedNames("item", 10)...)
+
+		w.StartClient("service", 0, func(ctx context.Context, p *sim.Process) {
+			w.Must(p.WithSession(ctx, func(conn *ops.Conn) error {
+				q := openQueue(w, conn)
+				finishOne := func(consumer *queue.Consumer) (requests int) {
+					p.TakeLoad()
+					item, err := consumer.TryNext(ctx)
+					if w.Must(err); err == nil {
+						w.Must(item.Done(ctx))
+					}
+					return p.TakeLoad().Requests
+				}
+
+				slow, fast := q.NewConsumer(), q.NewConsumer()
+				finishOne(slow)
+				usual := finishOne(slow)
+				for range 5 {
+					finishOne(fast)
+				}
+				wantAtMost(w, "requests with five finished entries in the list", finishOne(slow), usual)
+				return nil
+			}))
+		})
+	})
+}
+
 // Entry names start again from zero when a queue is recreated.
 func TestConsumerTakesAnEntryWithTheNameOfAFinishedOne(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {

@@ -68,7 +68,7 @@
   old: hasSince(*name, c.requestedAt)
   new: hasSince(*name, time.Now())
   package: ./recipes/internal/simtest
-  test: TestConsumersOnOneConnDrainABacklogCheaply
+  test: TestConsumerSkipsTheEntriesThatAnotherOnItsQueueHasFinished
 
 - promise: A double barrier does not read the members that have UUID names.
   file: recipes/barrier/double.go
