@@ -29,9 +29,9 @@ type exportFixture struct {
 	conn  *ops.Conn
 	proxy *faultproxy.Proxy
 
-	beforeRequest atomic.Pointer[func(n int)] // changes the subtree; n counts the requests
-	refusesWatch  atomic.Bool                 // answer addWatch as a server before 3.6 does
-	watches       atomic.Int32                // counts the addWatch requests
+	beforeRequest atomic.Pointer[func(faultproxy.Request)] // changes the subtree
+	refusesWatch  atomic.Bool                              // answer addWatch as a server before 3.6 does
+	watches       atomic.Int32                             // counts the addWatch requests
 
 	prepare func(*exec.Cmd) // adjusts each command; may be nil
 }
@@ -43,7 +43,7 @@ func newExportFixture(t *testing.T) *exportFixture {
 
 	f.proxy = faultproxy.New(t, testzk.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if change := f.beforeRequest.Load(); change != nil {
-			(*change)(r.N)
+			(*change)(r)
 		}
 		if r.Op != wire.OpAddWatch {
 			return faultproxy.Fate{}
@@ -60,8 +60,8 @@ func newExportFixture(t *testing.T) *exportFixture {
 
 // keepChanging commits a transaction before each request.
 func (f *exportFixture) keepChanging(txn func(n int) []ops.Op) {
-	change := func(n int) {
-		_, err := f.conn.Multi(f.t.Context(), txn(n))
+	change := func(r faultproxy.Request) {
+		_, err := f.conn.Multi(f.t.Context(), txn(r.N))
 		assert.NoError(f.t, err, "changing the subtree")
 	}
 	f.beforeRequest.Store(&change)
@@ -289,16 +289,24 @@ func TestFailedCopySuggestsToIgnoreTheBusyZnode(t *testing.T) {
 func TestFailedCopySuggestsToIgnoreChangingACLs(t *testing.T) {
 	f := newExportFixture(t)
 
-	// An attempt pins at most 100 znodes.
 	var paths []string
-	for i := range 120 {
+	for i := range 20 {
 		paths = append(paths, fmt.Sprint("/app/b/", i))
 	}
 	cmdtest.Create(t, f.conn, paths...)
 
-	change := func(n int) {
-		_, err := f.conn.SetACL(t.Context(), paths[n%len(paths)], wire.WorldACL(), ops.Any)
-		assert.NoError(t, err, "changing an ACL")
+	// Each second scan finds another ACL changed. If ACLs also changed during the rounds, the export could give up there,
+	// with another cause.
+	var secondScans atomic.Int32
+	change := func(r faultproxy.Request) {
+		_, err := f.conn.Set(t.Context(), "/app/a", nil, ops.Any)
+		assert.NoError(t, err, "writing, so that a second scan is needed")
+
+		if r.Op == wire.OpExists && r.Path == "/app" {
+			path := paths[int(secondScans.Add(1))%len(paths)]
+			_, err := f.conn.SetACL(t.Context(), path, wire.WorldACL(), ops.Any)
+			assert.NoError(t, err, "changing an ACL")
+		}
 	}
 	f.beforeRequest.Store(&change)
 
