@@ -97,7 +97,7 @@ func (l Location) Open(ctx context.Context, other Location) (backup.Tree, func()
 	return &backup.Subtree{Conn: conn, Path: l.Path}, func() {}, err
 }
 
-// OpenLocal opens an export file, an export directory, or stdin if name is "-".
+// OpenLocal opens an export file, an export directory, or stdin if name is "-" or /dev/stdin.
 func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, func(), error) {
 	return e.openLocal(ctx, name, root, "", e.Home.MaxValue(ctx))
 }
@@ -180,7 +180,7 @@ func (e *Env) wrapFormatError(name string, err error) error {
 // openSeekable opens an input file. It spools stdin or a named pipe to a temporary file, because an import
 // reads its input several times. Like [spool], it may return a file together with a format error.
 func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (file *os.File, isStream bool, err error) {
-	if name == "-" {
+	if name == "-" || localfile.IsStdin(name) {
 		file, err = spool(e.In, "stdin", maxValue, maxForeignStream)
 		return file, true, err
 	}
@@ -190,8 +190,7 @@ func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (file
 		return nil, false, failure.InputFileError(name, err)
 	}
 	if _, err := f.Seek(0, io.SeekStart); err == nil {
-		fd, isDescriptor := localfile.Descriptor(name)
-		return f, isDescriptor && fd == 0, nil
+		return f, false, nil
 	}
 
 	defer f.Close()
