@@ -209,7 +209,8 @@ func (a *aclResolver) correctACLs(ctx context.Context, s *txnWithReads, sent []w
 	a.warnings = nil
 	wanted, err := a.assignACLs(ctx, s.txn)
 
-	// The session may have assumed an open parent, so a refusal does not mean that the parent's ACL has changed.
+	// To save a round trip, a create can be sent before the parent's ACL is known, as if the parent were open. If that
+	// ACL then cannot be inherited, it need not have changed, so this case has its own warning.
 	if last := len(wanted) - 1; isInheritError(err) && isOpenACL(sent[last].Create.ACL) {
 		const format = "the new znode %s is open to every client: %v; grant this session all permissions there, or set --default-acl"
 		a.warnings = append(a.warnings, fmt.Sprintf(format, a.displayPath(s.results[last].Path), err))

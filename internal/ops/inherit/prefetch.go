@@ -24,7 +24,7 @@ func Prefetch[ACL any](ctx context.Context, paths []string, inherited func(ctx c
 		seen[child] = true
 	}
 
-	// With one parent there are no lookups to overlap, so leave it to the caller.
+	// Prefetching only saves time if several lookups can run concurrently.
 	byParent := make(map[string]ACL)
 	if len(children) < 2 {
 		return byParent
