@@ -65,9 +65,12 @@ var faults = []fault{
 		f.restore()
 	}},
 	{name: "acl-mistake", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
-		// Host web1 has won a leader election. Make its election znode unreadable, so that host web2 gets no watch
-		// event when the znode is deleted. Host web2 must become the leader anyway.
-		f.sh(`node=$(zooctl grep -l web1 /leader); SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa`)
+		// Host web1 has won a leader election. Make its election znodes unreadable, so that host web2 gets no watch
+		// event when they are deleted. Host web2 must become the leader anyway.
+		f.sh(`nodes=$(zooctl grep -l web1 /leader)
+			for node in $nodes; do
+				SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa
+			done`)
 		f.awaitJob("leader", "web2", true)
 	}},
 	{name: "long-outage", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
