@@ -214,7 +214,8 @@ func TestMixedReadWritesNoZnodes(t *testing.T) {
 	assert.Contains(t, f.messages(1, "apply /app /copy"), "use a file that was exported with --stable=false", "messages of apply")
 	assert.False(t, f.exists("/copy"), "whether /copy exists")
 
-	stdout, stderr := f.run(1, "", "cluster", "run", "-n", "1", "--seed", f.proxy.Addr+"/app", "--", "echo", "started")
+	zooctl := must.Get(os.Executable())(t)
+	stdout, stderr := f.run(1, "", "cluster", "run", "-n", "1", "--seed", f.proxy.Addr+"/app", "--", zooctl, "version")
 	assert.Empty(t, stdout, "output of cluster run")
 	assert.Contains(t, stderr, "no consistent state was found", "messages of cluster run")
 
