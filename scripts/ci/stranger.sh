@@ -5,16 +5,23 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 dir=$(mktemp -d /tmp/stranger.XXXXXX)
-trap 'rm -rf "$dir"' EXIT
+
+# The user may be unable to reach the directory that count.sh reads, so the test results are copied there at the end.
+finish() {
+  if [ -n "${ZOOCTL_TEST_RECORDS:-}" ]; then find "$dir/records" -name 'results.*' -exec cp {} "$ZOOCTL_TEST_RECORDS" \;; fi
+  rm -rf "$dir"
+}
+trap finish EXIT
+
 cache=${STRANGER_CACHE:-$dir/cache}
-mkdir -p "$dir"/{home,"my clone"} "$cache"
+mkdir -p "$dir"/{home,records,"my clone"} "$cache"
 git ls-files -z | tar -c --null -T - | tar -x -C "$dir/my clone"
 localedef -i de_DE -f UTF-8 "$dir/de_DE.UTF-8"
 chown -R nobody: "$dir" "$cache"
 settings=(
   PATH="$dir/bin:$(go env GOROOT)/bin:/usr/bin:/bin" HOME="$dir/home" USER=nobody TERM=xterm
   GOTOOLCHAIN="go$(go list -m -f '{{.Version}}' go@latest)" GOPROXY="$(go env GOPROXY)" GOSUMDB="$(go env GOSUMDB)"
-  GOCACHE="$cache/build" GOPATH="$cache/go" GOBIN="$dir/bin"
+  GOCACHE="$cache/build" GOPATH="$cache/go" GOBIN="$dir/bin" ZOOCTL_TEST_RECORDS="${ZOOCTL_TEST_RECORDS:+$dir/records}"
   LOCPATH="$dir" LANG=de_DE.UTF-8 LANGUAGE=de TZ=Asia/Kolkata NO_COLOR=1 EDITOR=false PAGER=false CDPATH=.:/usr
   ZOOCTL_SERVERS=127.0.0.1:1 ZOOCTL_CLUSTER=dev ZOOCTL_CONTEXT=prod ZOOCTL_OUTPUT=json ZOOCTL_SESSION_TIMEOUT=20s
 )
