@@ -79,7 +79,7 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 				}
 
 				for _, base := range admins {
-					for _, name := range strings.Fields(comparedAdminCommands) {
+					for name := range strings.FieldsSeq(comparedAdminCommands) {
 						c.Must(wire.OpExists, wiretest.Read("/e")) // keep the session alive, because this client sends no pings
 						collectFieldTypes(kind+" "+strings.Split(name, "?")[0]+" ", getJSON(t, base+"/commands/"+name), got)
 					}

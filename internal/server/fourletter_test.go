@@ -63,7 +63,7 @@ func TestMostFourLetterWordsReportNotServingIfThereIsNoLeader(t *testing.T) {
 	survivor := e.loseQuorum(t)
 
 	const notServing = "This ZooKeeper instance is not currently serving requests"
-	for _, w := range strings.Fields(allWords) {
+	for w := range strings.FieldsSeq(allWords) {
 		want := notServing + "\n"
 		switch w {
 		case "ruok":

@@ -6,6 +6,7 @@ import (
 	"crypto/x509/pkix"
 	"encoding/asn1"
 	"encoding/hex"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/wire"
@@ -41,9 +42,9 @@ func distinguishedName(raw []byte) string {
 	}
 
 	var parts []string
-	for i := len(rdns) - 1; i >= 0; i-- {
+	for _, rdn := range slices.Backward(rdns) {
 		var set []string
-		for _, a := range rdns[i] {
+		for _, a := range rdn {
 			set = append(set, formatDNAttribute(a))
 		}
 		parts = append(parts, strings.Join(set, "+"))

@@ -151,7 +151,7 @@ func TestCapturedFramesRoundTrip(t *testing.T) {
 		}
 	}
 
-	for _, kind := range strings.Split("connect,connected,event,create,create done,create failed,create2,create2 done,delete,delete done,delete failed,exists,exists done,"+
+	for kind := range strings.SplitSeq("connect,connected,event,create,create done,create failed,create2,create2 done,delete,delete done,delete failed,exists,exists done,"+
 		"exists failed,getData,getData done,getData failed,setData,setData done,setData failed,getChildren,getChildren done,getChildren2,getChildren2 done,"+
 		"sync,sync done,multi,multi done,setWatches,setWatches done,closeSession,closeSession done", ",") {
 		assert.NotZero(t, seen[kind], "captured frames of kind %q", kind)

@@ -3,6 +3,7 @@ package clustertest_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -22,8 +23,8 @@ func (*exampleTest) Error(args ...any)        { fmt.Println(args...) }
 func (*exampleTest) Fatal(args ...any)        { panic(fmt.Sprint(args...)) }
 
 func (e *exampleTest) end() {
-	for i := len(e.cleanups) - 1; i >= 0; i-- {
-		e.cleanups[i]()
+	for _, cleanup := range slices.Backward(e.cleanups) {
+		cleanup()
 	}
 }
 

@@ -3,6 +3,7 @@ package browse
 import (
 	"bytes"
 	"io"
+	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/screen"
@@ -173,9 +174,9 @@ func (p *page) reveal(path string) {
 		above = append(above, ops.Parent(at))
 	}
 	p.root.clearFilters()
-	for i := len(above) - 1; i >= 0; i-- {
-		if above[i] != "/" && p.root.find(above[i]) == nil {
-			p.watchChildren(p.root.find(ops.Parent(above[i])).expand(above[i]))
+	for _, ancestor := range slices.Backward(above) {
+		if ancestor != "/" && p.root.find(ancestor) == nil {
+			p.watchChildren(p.root.find(ops.Parent(ancestor)).expand(ancestor))
 		}
 	}
 	p.selected = path

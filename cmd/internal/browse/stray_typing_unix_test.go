@@ -108,7 +108,7 @@ func TestAccidentalKeystrokesChangeNoZnodesWhenConfirmationIsDisabled(t *testing
 	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
 	s, check := browseWithUndo(t, servers, conn, "--yes")
 
-	for _, word := range strings.Fields("body ready study buy guy today okay focus the") {
+	for word := range strings.FieldsSeq("body ready study buy guy today okay focus the") {
 		s.Send(word + "\r\r")
 		check(word)
 	}

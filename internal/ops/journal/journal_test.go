@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -122,9 +123,9 @@ func TestUndoRestoresZnodeDataAndACLsAfterRandomChanges(t *testing.T) {
 	}
 	last := export(t, c)
 
-	for i := len(entries) - 1; i >= 0; i-- {
-		steps := must.Get(j.Undo(ctx, c, entries[i].ID, journal.UndoOptions{}))(t)
-		require.Equal(t, before[i], export(t, c), "tree after undoing entry %d with %v, seed %d", entries[i].ID, steps, seed)
+	for i, entry := range slices.Backward(entries) {
+		steps := must.Get(j.Undo(ctx, c, entry.ID, journal.UndoOptions{}))(t)
+		require.Equal(t, before[i], export(t, c), "tree after undoing entry %d with %v, seed %d", entry.ID, steps, seed)
 	}
 
 	// An undo can itself be undone.

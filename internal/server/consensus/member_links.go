@@ -1,6 +1,9 @@
 package consensus
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+)
 
 // updateLinks makes the peer connections match the current membership. It dials new members and disconnects
 // former members. It is called only by Start and by the Raft loop.
@@ -144,9 +147,7 @@ func (n *Node) linkNonMember(in *inboundConn) {
 	}
 
 	links := make(map[uint64]*link, len(old)+1)
-	for id, l := range old {
-		links[id] = l
-	}
+	maps.Copy(links, old)
 
 	l := n.startLink(in.id, addrs)
 	l.setPeer(addrs, in.membershipVersion)

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/zooctl/zooctl/internal/wire"
 )
@@ -229,8 +230,8 @@ func skipOp(op wire.Op, d *wire.Decoder) bool {
 
 // rollBack undoes the operations of a multi, the last one first.
 func (t *Tree) rollBack(res *Result) {
-	for i := len(t.undo) - 1; i >= 0; i-- {
-		t.undo[i]()
+	for _, undo := range slices.Backward(t.undo) {
+		undo()
 	}
 	t.undo, t.aclsToRelease = t.undo[:0], t.aclsToRelease[:0]
 	res.Changes = res.Changes[:0]

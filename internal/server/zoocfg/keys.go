@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -427,11 +428,9 @@ func setUnusedContainerAge(p *parser, v string) error {
 
 func setFourLetterWords(p *parser, v string) error {
 	p.cfg.Words = splitList(v)
-	for _, w := range p.cfg.Words {
-		if w == "*" {
-			p.cfg.Words = []string{"*"}
-			return nil
-		}
+	if slices.Contains(p.cfg.Words, "*") {
+		p.cfg.Words = []string{"*"}
+		return nil
 	}
 	p.cfg.Words = append(p.cfg.Words, "srvr") // always on: zkServer.sh depends on it
 	return nil
