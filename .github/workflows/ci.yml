@@ -34,8 +34,8 @@ jobs:
       # the guests of 'make systemd images hosts' are not cached at all.
       RENEW_BUILD_CACHE: ${{ github.event_name == 'schedule' }}
     container: &debian
-      # The tag names no patch, so it is the newest one of Go 1.26. Debian 12 packages Apache ZooKeeper 3.8.
-      image: golang:1.26-bookworm
+      # The tag names no patch, so it is the newest one of Go 1.27. Debian 12 packages Apache ZooKeeper 3.8.
+      image: golang:1.27-bookworm
       # Tests trace servers and create namespaces. The init process reaps the orphans of killed commands.
       options: --init --privileged
     steps: &steps
@@ -135,7 +135,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
           cache: false # leaves the quota to the Linux jobs
       - run: scripts/platforms/test.sh ${{ matrix.system }}
@@ -150,7 +150,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: "1.26" # go.mod names the oldest patch
+          go-version: "1.27" # go.mod names the oldest patch
           check-latest: true
           cache: false # leaves the quota to the Linux jobs
       - run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...

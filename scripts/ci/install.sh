@@ -40,7 +40,7 @@ provide() {
 # The package and version of each Go tool.
 declare -A tools=(
   [actionlint]=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-  [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
+  [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
   [goreleaser]=github.com/goreleaser/goreleaser/v2@v2.11.2
 )
 # Three tools take minutes to compile. Where micromamba is installed, conda-forge's builds are used.
@@ -100,7 +100,7 @@ python_packages() {
 }
 python_with() { provide "$1" python_packages "$(python3 -VV)" "${@:2}"; }
 kazoo=kazoo==2.11.0
-fixture_python() { python_with fixtures "$kazoo" pytest==9.2.0 pytest-xdist==3.9.0 ruff==0.17.8 mypy==2.5.0; }
+fixture_python() { python_with fixtures "$kazoo" pytest==9.2.0 pytest-xdist==3.9.0 ruff==0.17.9 mypy==2.5.0; }
 
 jars() { mvn -q -B -f "$2" dependency:copy-dependencies -DoutputDirectory="$1"; }
 fixture_jars() { provide fixture-jars jars scripts/ci/fixture-jars.xml; }

@@ -1,7 +1,7 @@
 // This file pins the test runner, so that go.mod does not pass its dependencies on to users of the Go packages.
 module github.com/zooctl/zooctl
 
-go 1.26.0
+go 1.27.0
 
 tool gotest.tools/gotestsum
 

@@ -9,9 +9,9 @@ import (
 	"image/color"
 	"strings"
 
+	"charm.land/cvt"
 	uv "github.com/charmbracelet/ultraviolet"
 	"github.com/charmbracelet/x/ansi"
-	"github.com/charmbracelet/x/vt"
 )
 
 // The size of a character cell, in SVG units.
@@ -26,7 +26,7 @@ const (
 )
 
 // draw renders the screen as SVG.
-func draw(screen *vt.SafeEmulator) []byte {
+func draw(screen *cvt.SafeEmulator) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%d" font-family="ui-monospace,Menlo,Consolas,monospace" font-size="14">`+"\n",
 		columns*charWidth+24, rows*charHeight+24)

@@ -14,7 +14,7 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/charmbracelet/x/vt"
+	"charm.land/cvt"
 
 	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
 )
@@ -104,7 +104,7 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 	}
 	defer master.Close()
 
-	screen := vt.NewSafeEmulator(columns, rows)
+	screen := cvt.NewSafeEmulator(columns, rows)
 	defer func() { _ = screen.Close() }() // the screenshots are already rendered
 	go func() {                           // forward the emulator's replies to terminal queries until it is closed
 		_, _ = io.Copy(master, screen)
@@ -143,7 +143,7 @@ func zoneAtNoon(now time.Time) string {
 
 // runScript runs the steps of script. It updates the screen itself, so that the screen cannot change during a
 // screenshot.
-func runScript(screen *vt.SafeEmulator, keyboard io.Writer, output <-chan []byte, runElsewhere func(args []string) error, accept acceptFunc) (map[string][]byte, error) {
+func runScript(screen *cvt.SafeEmulator, keyboard io.Writer, output <-chan []byte, runElsewhere func(args []string) error, accept acceptFunc) (map[string][]byte, error) {
 	pictures := map[string][]byte{}
 	for _, step := range script {
 		if _, err := io.WriteString(keyboard, step.keys); err != nil {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/charmbracelet/x/vt"
+	"charm.land/cvt"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -70,7 +70,7 @@ func stableContent(file string, svg []byte) string {
 func TestStableContentComparesOnlyVisibleStyles(t *testing.T) {
 	const faint, plain = "\x1b[2m", "\x1b[m"
 	content := func(output string) string {
-		screen := vt.NewSafeEmulator(columns, rows)
+		screen := cvt.NewSafeEmulator(columns, rows)
 		defer func() { assert.NoError(t, screen.Close()) }()
 
 		must.Get(screen.WriteString(output))(t)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs Windows executables built with Go 1.26 under Wine 8 on Debian 12. To install Wine, run
+# Runs Windows executables built with Go under Wine 8 on Debian 12. To install Wine, run
 # 'scripts/ci/install.sh wine'.
 #
 #   wine.sh prepare                  make the Wine prefix; 'run' and 'test' do it when it is missing

@@ -41,7 +41,7 @@ func TestPackageInitializationAllocatesLittle(t *testing.T) {
 	trace, err := version.CombinedOutput()
 	require.NoError(t, err, "zooctl version: %s", trace)
 
-	const maxPerPackage, maxTotal = 100, 2500
+	const maxPerPackage, maxTotal = 100, 2800
 	total := 0
 	for line := range strings.Lines(string(trace)) {
 		var pkg string

@@ -8,7 +8,6 @@ import (
 	"math"
 	"strings"
 
-	"github.com/mattn/go-runewidth"
 	"github.com/olekukonko/ll"
 	"github.com/olekukonko/tablewriter"
 	"github.com/olekukonko/tablewriter/pkg/twwidth"
@@ -84,8 +83,6 @@ func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 				return err
 			}
 			table.Reset()
-			// Clear tablewriter's width cache, which would otherwise grow without bound.
-			twwidth.SetCondition(runewidth.NewCondition())
 		}
 	}
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/charmbracelet/x/vt"
+	"charm.land/cvt"
 
 	"github.com/zooctl/zooctl/internal/testutil/ptytest"
 )
@@ -23,7 +23,7 @@ import (
 type Screen struct {
 	*ptytest.Terminal
 	t              testing.TB
-	vt             *vt.SafeEmulator
+	vt             *cvt.SafeEmulator
 	processedBytes int // bytes of output that the emulator has processed
 	replyForwarder sync.WaitGroup
 }
@@ -31,7 +31,7 @@ type Screen struct {
 // Start runs cmd on an emulated terminal of the given size.
 func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 	t.Helper()
-	s := &Screen{t: t, vt: vt.NewSafeEmulator(columns, rows)}
+	s := &Screen{t: t, vt: cvt.NewSafeEmulator(columns, rows)}
 	s.Terminal = ptytest.StartSized(t, cmd, uint16(rows), uint16(columns))
 
 	s.replyForwarder.Go(func() { // forwards the emulator's replies to terminal queries until it is closed
