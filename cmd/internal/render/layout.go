@@ -83,6 +83,8 @@ func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 				return err
 			}
 			table.Reset()
+			// Replace tablewriter's cache of widths, which would keep thousands of printed cells in memory.
+			twwidth.SetCacheCapacity(batchRows)
 		}
 	}
 
