@@ -27,7 +27,6 @@ func newServerTLS(t *testing.T) *tls.Config {
 
 	return &tls.Config{
 		Certificates:           []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: private, Leaf: leaf}},
-		CurvePreferences:       []tls.CurveID{tls.X25519},
 		SessionTicketsDisabled: true,
 	}
 }
