@@ -32,16 +32,16 @@ func (r Record) rows() ([]string, iter.Seq2[[]any, error]) {
 }
 
 func (r Record) text(p *textWriter) error {
-	_, rows := r.rows()
 	if !p.terminal {
+		_, rows := r.rows()
 		return p.writeTable(nil, rows)
 	}
 
 	return p.writeBorderlessTable(nil, func(yield func([]any, error) bool) {
-		for row := range rows {
-			value := p.formatCell(row[1])
+		for _, f := range r.Fields {
+			value := p.formatCell(f.Value)
 			value.isNumber = false // a record mixes types, so do not right-align numbers
-			if !yield([]any{styledCell(palette.Faint.Text(row[0].(string))), value}, nil) {
+			if !yield([]any{styledCell(palette.Faint.Text(f.Name)), value}, nil) {
 				return
 			}
 		}

@@ -53,13 +53,13 @@ func startJob(ctx context.Context, a *cli.App, out io.Writer, words []string, li
 		log = job.IO.Err
 	}
 
-	shared.Jobs.Start(ctx, text, log, func(ctx context.Context) int {
-		// Start cancels ctx once the finished job has left the job list. If the watch were reported as finished
+	shared.Jobs.Start(ctx, text, log, func(listed context.Context) int {
+		// Start cancels listed once the finished job has left the job list. If the watch were reported as finished
 		// any earlier, 'jobs' could still list it after 'removewatches' has returned.
-		defer context.AfterFunc(ctx, ended)
+		defer func() { context.AfterFunc(listed, ended) }()
 		defer job.Shell.Close()
 
-		ctx, cancel := context.WithCancelCause(ctx)
+		ctx, cancel := context.WithCancelCause(listed)
 		defer cancel(nil)
 		defer context.AfterFunc(removed, func() { cancel(subprocess.Signalled{Signal: syscall.SIGTERM}) })()
 
