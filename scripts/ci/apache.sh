@@ -22,14 +22,15 @@ export DIFFER_SEQUENCES=${DIFFER_SEQUENCES:-200}
 export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UseSerialGC -Xmn16m -XX:-UsePerfData'
 
 # A class data sharing archive halves the startup time of a server. The leader below writes the archive when it stops;
-# the other servers are killed. A JVM with different jars ignores the archive, and -Xlog suppresses its warning.
+# the other servers are killed. A JVM with different jars ignores the archive. -Xlog keeps its complaints out of
+# stdout, which the tests read.
 archive=$PWD/.cache/classes-$1.jsa
 mkdir -p .cache
 rm -f "$archive"
 JAVA_TOOL_OPTIONS+=" -XX:ArchiveClassesAtExit='$archive'" go run ./cmd/zooctl cluster run --engine apache -n 3 -- \
   sh -ec 'zooctl create /a; zooctl lock run /a -- true; zooctl cluster stop leader; zooctl cluster kill all' >/dev/null ||
   rm -f "$archive" # the tests will report the cause more clearly
-JAVA_TOOL_OPTIONS+=" -XX:SharedArchiveFile='$archive' -Xlog:cds+dynamic=off"
+JAVA_TOOL_OPTIONS+=" -XX:SharedArchiveFile='$archive' -Xlog:disable"
 status=0
 
 if [ "$selection" = slow ]; then

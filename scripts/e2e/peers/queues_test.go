@@ -55,7 +55,7 @@ func (c *queueClient) expectReply(want, request string, args ...any) {
 		c.t.Fatalf("%s: no answer: %v", request, c.out.Err())
 	}
 	if got := c.out.Text(); got != want {
-		c.t.Errorf("%s: %q, want %q", request, got, want)
+		c.t.Fatalf("%s: %q, want %q", request, got, want) // a later step could wait forever for this item
 	}
 }
 
