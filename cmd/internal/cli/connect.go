@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -54,7 +55,17 @@ func (s *Sessions) Conn(ctx context.Context) (*ops.Conn, error) {
 		}
 	}
 
+	var dialled atomic.Bool
 	conn, err := s.dial(ctx, 0, func(c *ops.Config) {
+		// The session of an interactive shell outlives this command, and the shell reports its later outages itself.
+		if report := c.NoServer; report != nil && s.shell.Opened != nil {
+			c.NoServer = func(why error) {
+				if !dialled.Load() {
+					report(why)
+				}
+			}
+		}
+
 		if s.shell.InShell {
 			c.Trace = &s.shell.sessions.trace
 		} else if c.Kerberos != nil { // sessions with the same pointer share their tickets
@@ -64,6 +75,7 @@ func (s *Sessions) Conn(ctx context.Context) (*ops.Conn, error) {
 			}
 		}
 	})
+	dialled.Store(true)
 
 	// In a shell, each key press cancels the dial of a completion. That failure says nothing about the servers, so it
 	// is not recorded.

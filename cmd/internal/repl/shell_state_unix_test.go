@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -61,6 +62,41 @@ func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 	w.Send("clear; use -; pwd\r")
 	w.Hides("/here")
 	w.Shows("(not connected)")
+}
+
+// With the tests' long connect timeout, the shell reports the wait for its first connection. It has its own messages
+// for a later outage. A command's reminders would interrupt the user's typing, and they name no ensemble.
+func TestIdleShellDoesNotPrintOutageReminders(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Embedded(t, "restarting Apache ZooKeeper takes long, and the messages do not depend on the server")
+	t.Parallel()
+	cluster := clustertest.New(t, clustertest.Size(1))
+	cluster.Kill("all")
+	w := shellOn(t, cluster.Servers())
+	w.Send("ls /\r")
+	w.Shows("waiting for a server")
+
+	cluster.Start("all")
+	w.Shows("zookeeper/\n")
+
+	// Another client tells when the outage has lasted long enough to be reported.
+	var reported atomic.Bool
+	witness, err := ops.Dial(t.Context(), ops.Config{Servers: []string{cluster.Servers()}, NoServer: func(error) { reported.Store(true) }})
+	require.NoError(t, err)
+	defer witness.Close()
+
+	w.Send("clear\r")
+	w.Hides("zookeeper/")
+	cluster.Kill("all")
+	w.Shows("(not connected)")
+	w.Until("the report of the outage", reported.Load)
+
+	cluster.Start("all")
+	w.Hides("(not connected)")
+	w.Send("create /back\r")
+	w.Shows("\n/back\n")
+	assert.NotContains(t, w.Text(), "waiting for one", "messages on the screen")
+	assert.NotContains(t, w.Text(), "reachable again", "messages on the screen")
 }
 
 func TestReadOnlySettingForLoopbackIPAppliesToLocalhost(t *testing.T) {
