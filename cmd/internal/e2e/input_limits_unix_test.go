@@ -27,10 +27,19 @@ func TestCommandsRejectOversizedStdinAndInputFiles(t *testing.T) {
 	cmdtest.WriteFile(t, sparse, `{"paths":["`)
 	require.NoError(t, os.Truncate(sparse, 1<<30+1))
 
+	// After each line, encoding/json copies the unfinished task onto itself. That costs nothing in a normal build, but
+	// the race detector checks every byte, which takes quadratic time. 'make race' therefore gets fewer, longer lines.
+	width := 4000
+	if testing.Short() {
+		width = 4_000_000
+	}
+	openTask := filepath.Join(t.TempDir(), "task")
+	cmdtest.WriteFile(t, openTask, "{\n"+strings.Repeat(strings.Repeat(" ", width)+"\n", 100_000_000/width))
+
 	const longLine = "head -c 100000000 /dev/zero | %s"
 	for _, line := range []faultCase{
 		{text: "pool submit /p --json", wrapper: longLine, status: exit.BadData},
-		{text: "pool submit /p --json", wrapper: "{ echo '{'; yes '" + strings.Repeat(" ", 4000) + "'; } | head -c 100000000 | %s", status: exit.BadData},
+		{text: "pool submit /p --json", wrapper: "cat '" + openTask + "' | %s", status: exit.BadData},
 		{text: "shell", wrapper: longLine, status: exit.BadData},
 		{text: "zkcli -server $ZOOCTL_SERVERS", wrapper: longLine, status: 1},
 		{text: "watch /t --state '" + sparse + "'", wrapper: "%s", status: exit.BadData},
