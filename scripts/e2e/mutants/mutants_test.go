@@ -2,7 +2,6 @@ package mutants
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -20,7 +19,10 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-const repository = "../../.."
+const (
+	repository = "../../.."
+	sample     = "./scripts/e2e/mutants/testdata/sample"
+)
 
 // A mutant replaces Old with New in File. That breaks Promise, so Test in Package must fail.
 type mutant struct {
@@ -33,12 +35,13 @@ func TestMutants(t *testing.T) {
 	testkind.Target(t, "mutants")
 	files := must.Get(filepath.Glob("testdata/*.yaml"))(t)
 	require.NotEmpty(t, files, "files with mutants")
+	b := newBuilder(t)
 
 	for _, file := range files {
 		for _, m := range readMutants(t, file) {
 			t.Run(m.Promise, func(t *testing.T) {
 				t.Parallel()
-				if err := m.check(t, 5*time.Minute); err != nil {
+				if err := m.check(t, b, 5*time.Minute); err != nil {
 					t.Error(err)
 				}
 			})
@@ -67,39 +70,43 @@ func readMutants(t *testing.T, file string) []mutant {
 }
 
 // check returns an error unless the test passes without the mistake and fails with it.
-func (m mutant) check(t *testing.T, timeout time.Duration) error {
-	original := must.Get(filepath.Abs(filepath.Join(repository, m.File)))(t)
-	source, err := os.ReadFile(original)
+func (m mutant) check(t *testing.T, b *builder, timeout time.Duration) error {
+	file := must.Get(filepath.Abs(filepath.Join(repository, m.File)))(t)
+	source, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
 	if n := strings.Count(string(source), m.Old); n != 1 {
 		return fmt.Errorf("%s contains the old text %#q %d times, want once", m.File, m.Old, n)
 	}
-	if result, output := m.runTest(t, timeout, ""); result != "PASS" {
+
+	correct, err := b.original(m.Package)
+	if err != nil {
+		return err
+	}
+	if result, output := m.runTest(t, correct.program, timeout); result != "PASS" {
 		return fmt.Errorf("%s without the mistake: got %s, want PASS\n%s", m.Test, result, output)
 	}
 
-	dir := t.TempDir()
-	changed, overlay := filepath.Join(dir, "changed.go"), filepath.Join(dir, "overlay.json")
-	require.NoError(t, os.WriteFile(changed, []byte(strings.Replace(string(source), m.Old, m.New, 1)), 0o600))
-	replacements := map[string]map[string]string{"Replace": {original: changed}}
-	require.NoError(t, os.WriteFile(overlay, must.Get(json.Marshal(replacements))(t), 0o600))
-	if result, output := m.runTest(t, timeout, "'-overlay="+overlay+"'"); result != "FAIL" {
+	broken, err := b.mutate(t, m.Package, correct, file, strings.Replace(string(source), m.Old, m.New, 1))
+	if err != nil {
+		return fmt.Errorf("building %s with %#q in %s: %w", m.Package, m.New, m.File, err)
+	}
+	if result, output := m.runTest(t, broken, timeout); result != "FAIL" {
 		return fmt.Errorf("%s with %#q in %s: got %s, want FAIL\n%s", m.Test, m.New, m.File, result, output)
 	}
 	return nil
 }
 
-// runTest returns the result that the test itself reports. The exit code of 'go test' is not enough, because a compile
-// error or a hang also causes a failure.
-func (m mutant) runTest(t *testing.T, timeout time.Duration, buildFlag string) (result string, output []byte) {
+// runTest returns the result that the test itself reports. The exit code is not enough, because a hang also causes a
+// failure.
+func (m mutant) runTest(t *testing.T, p program, timeout time.Duration) (result string, output []byte) {
 	name := regexp.QuoteMeta(m.Test)
 	pattern := "^" + strings.ReplaceAll(name, "/", "$/^") + "$"
-	cmd := exec.CommandContext(t.Context(), "go", "test", "-count=1", "-v", "-timeout", timeout.String(), "-run", pattern, m.Package)
-	cmd.Dir = repository
-	// GOFLAGS also reaches the programs that a test builds.
-	cmd.Env = append(cmd.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" "+buildFlag)
+	cmd := exec.CommandContext(t.Context(), p.file, "-test.v", "-test.timeout", timeout.String(), "-test.run", pattern)
+	cmd.Dir = filepath.Join(repository, m.Package)
+	cmd.Env = append(cmd.Environ(), "GOFLAGS="+p.goflags)
+	cmd.WaitDelay = 5 * time.Second // a mistake may leave a process that keeps the output open
 	output, err := cmd.CombinedOutput()
 
 	if found := regexp.MustCompile(`(?m)^ *--- (PASS|FAIL|SKIP): ` + name + ` \(`).FindSubmatch(output); found != nil {
@@ -113,7 +120,8 @@ func (m mutant) runTest(t *testing.T, timeout time.Duration, buildFlag string) (
 
 func TestOnlyAFailedTestCountsAsCaught(t *testing.T) {
 	testkind.Target(t, "mutants")
-	const sample = "./scripts/e2e/mutants/testdata/sample"
+	b := newBuilder(t)
+
 	for _, c := range []struct{ name, from, to, test, wantErr string }{
 		{"caught", "n + n", "n * n", "TestDouble", ""},
 		{"survives", "n + n", "2 * n", "TestDouble", "got PASS, want FAIL"},
@@ -127,12 +135,30 @@ func TestOnlyAFailedTestCountsAsCaught(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			err := mutant{File: sample + "/sample_test.go", Old: c.from, New: c.to, Package: sample, Test: c.test}.check(t, 5*time.Second)
+			err := mutant{File: sample + "/sample_test.go", Old: c.from, New: c.to, Package: sample, Test: c.test}.check(t, b, 5*time.Second)
 			if c.wantErr == "" {
 				assert.NoError(t, err, "checking the mutant")
 			} else {
 				assert.ErrorContains(t, err, c.wantErr, "checking the mutant")
 			}
+		})
+	}
+}
+
+// The tests must be recompiled if they contain a copy of the mistake. Otherwise, cutoff reuses them.
+func TestMistakeInAnImportedPackageReachesTheTest(t *testing.T) {
+	testkind.Target(t, "mutants")
+	b := newBuilder(t)
+
+	for _, c := range []struct{ name, from, to string }{
+		{"constant", "= 12", "= 13"},
+		{"inlined function", "n * 2 }", "n * 3 }"},
+		{"called function", "n * 20", "n * 21"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			m := mutant{File: sample + "/units/units.go", Old: c.from, New: c.to, Package: sample, Test: "TestUnits"}
+			assert.NoError(t, m.check(t, b, time.Minute), "checking the mutant")
 		})
 	}
 }
