@@ -63,7 +63,10 @@ func (b *builder) buildOriginal(pkg string) (original, error) {
 
 // mutate builds the tests of pkg with source in place of file.
 func (b *builder) mutate(t *testing.T, pkg string, o original, file, source string) (program, error) {
-	dir := t.TempDir()
+	// t.TempDir would put the promise into the path. Its punctuation could break a test that runs its own executable.
+	dir := must.Get(os.MkdirTemp("", "mutant"))(t)
+	t.Cleanup(func() { os.RemoveAll(dir) })
+
 	changed, overlay := filepath.Join(dir, "changed.go"), filepath.Join(dir, "overlay.json")
 	require.NoError(t, os.WriteFile(changed, []byte(source), 0o600))
 	replacements := map[string]map[string]string{"Replace": {file: changed}}

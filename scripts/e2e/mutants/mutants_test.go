@@ -2,6 +2,7 @@ package mutants
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -101,9 +102,13 @@ func (m mutant) check(t *testing.T, b *builder, timeout time.Duration) error {
 // runTest returns the result that the test itself reports. The exit code is not enough, because a hang also causes a
 // failure.
 func (m mutant) runTest(t *testing.T, p program, timeout time.Duration) (result string, output []byte) {
+	// The program's own timeout does not cover init functions and TestMain.
+	ctx, cancel := context.WithTimeout(t.Context(), timeout+time.Minute)
+	defer cancel()
+
 	name := regexp.QuoteMeta(m.Test)
 	pattern := "^" + strings.ReplaceAll(name, "/", "$/^") + "$"
-	cmd := exec.CommandContext(t.Context(), p.file, "-test.v", "-test.timeout", timeout.String(), "-test.run", pattern)
+	cmd := exec.CommandContext(ctx, p.file, "-test.v", "-test.timeout", timeout.String(), "-test.run", pattern)
 	cmd.Dir = filepath.Join(repository, m.Package)
 	cmd.Env = append(cmd.Environ(), "GOFLAGS="+p.goflags)
 	cmd.WaitDelay = 5 * time.Second // a mistake may leave a process that keeps the output open
@@ -145,7 +150,7 @@ func TestOnlyAFailedTestCountsAsCaught(t *testing.T) {
 	}
 }
 
-// The tests must be recompiled if they contain a copy of the mistake. Otherwise, cutoff reuses them.
+// cutoff must recompile a test that contains a copy of the mistake, such as a constant or an inlined function.
 func TestMistakeInAnImportedPackageReachesTheTest(t *testing.T) {
 	testkind.Target(t, "mutants")
 	b := newBuilder(t)

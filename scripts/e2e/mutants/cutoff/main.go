@@ -7,7 +7,8 @@
 // The go command recompiles every package that depends on a changed file. Most mutants change only the body of a
 // function, which leaves the export data of their package as it was. The compiler would then produce the same code for
 // the dependents, so cutoff copies their archives from the original build instead (early cutoff). The linker verifies
-// this, because it rejects a package that was compiled against other export data.
+// this, because it rejects a package that was compiled against other export data. A copy lacks the build ID that the go
+// command has requested, so it never enters the build cache.
 //
 // ARCHIVES is a file with a line IMPORTPATH=ARCHIVE for each package of the original build. CHANGED is the file that
 // the overlay substitutes.
@@ -30,7 +31,8 @@ func main() {
 	}
 	changed, tool, args := os.Args[2], os.Args[3], os.Args[4:]
 
-	// Only the compiler has the flag -pack. The go command adds to the archive of a package with assembly files.
+	// Only the compiler has the flag -pack. A package with assembly files (-asmhdr) cannot be reused, because the go
+	// command appends their objects to its archive.
 	compilesUnchangedGo := slices.Contains(args, "-pack") && !slices.Contains(args, changed) && !slices.Contains(args, "-asmhdr")
 	if compilesUnchangedGo {
 		originals := readArchives(os.Args[1], "")
