@@ -148,9 +148,9 @@ therefore put the same command in every machine's deployment script or crontab.
 When zooctl skips a job, it reports on stderr which machine ran the job, and exits with code 0 or
 --skip-exit-code. If a job fails or is interrupted, the next machine runs it again, and 'zooctl
 status' reports the failure. A job counts as interrupted if zooctl receives SIGTERM, SIGINT or
-SIGQUIT, or if the job exits within a second of SIGHUP. If such a job exits with code 0, zooctl
-exits with 128 plus the signal number. Ctrl-C counts too. To record a job as done by hand, run
-'true' in its place.
+SIGQUIT, if you press Ctrl-C, or if the job exits within a second of SIGHUP. If such a job exits with
+code 0, zooctl exits with 128 plus the signal number. To record a job as done by hand, run 'true' in
+its place.
 
 With --once-per, a job that failed only because zooctl had to terminate processes that it left
 behind is not repeated in its period. zooctl exits with code 1 until you delete PATH.tried.
