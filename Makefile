@@ -32,6 +32,9 @@ list_targets := awk -F ':.*\#\# ' '/^\#\# / { print gap substr($$0, 4) ":"; gap 
 build: ## build ./zooctl
 	go build -trimpath -o zooctl ./cmd/zooctl
 
+install: ## install zooctl in the bin directory of GOPATH
+	go install -trimpath ./cmd/zooctl
+
 test: ## run the fast tests; pkg=./DIR selects packages, and run=PATTERN selects tests of any tier
 	ZOOCTL_TEST_TIER=$(if $(value run),all,fast) $(gotest) $(if $(value run),-run '$(value run)') $(flags) $(pkg)
 

@@ -101,7 +101,7 @@ func measureChores(ctx context.Context, o *options, stderr io.Writer) (string, e
 	runs := min(o.rounds, choreRuns)
 
 	var rows []choreResult
-	f, err := atFollower(func(ctx context.Context, _ *options, _ *ensemble, b *treeTestbed, _ *sampleSet) error {
+	f, err := withWarmUp(atFollower(func(ctx context.Context, _ *options, _ *ensemble, b *treeTestbed, _ *sampleSet) error {
 		server, stop, err := delayproxy.Start(b.server, choreRoundTrip/2)
 		if err != nil {
 			return err
@@ -129,7 +129,7 @@ func measureChores(ctx context.Context, o *options, stderr io.Writer) (string, e
 			fmt.Fprintf(stderr, "measured: %s\n", c.title)
 		}
 		return nil
-	}).runOn(ctx, o, engineApache)
+	})).runOn(ctx, o, engineApache)
 	if err != nil {
 		return "", err
 	}

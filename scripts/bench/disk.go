@@ -18,10 +18,9 @@ import (
 )
 
 const (
-	diskZnodes   = 500_000
-	diskUpdates  = 150_000
-	diskWriters  = 200
-	apacheJarDir = ".cache/zookeeper-3.9" // Apache ZooKeeper's JAR files, downloaded by 'make tools'
+	diskZnodes  = 500_000
+	diskUpdates = 150_000
+	diskWriters = 200
 )
 
 // diskCommand is a benchmarked command that reads a ZooKeeper data directory, with its results.
@@ -48,11 +47,8 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 		return "", err
 	}
 
-	jars := apacheJarDir
-	if o.apacheDir != "" {
-		jars = filepath.Join(o.apacheDir, "lib")
-	}
-	if jars, err = filepath.Abs(jars); err != nil {
+	jars, err := filepath.Abs(filepath.Join(o.apacheDir, "lib"))
+	if err != nil {
 		return "", err
 	}
 

@@ -100,7 +100,7 @@ func main() {
 	}
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err = bench(ctx, opts, os.Stdout, os.Stderr)
+	err = benchNewestApache(ctx, opts)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
@@ -115,7 +115,7 @@ func parseFlags(args []string) (options, error) {
 	fs.StringVar(&o.resultsFile, "readme", "", "comma-separated `files` to replace the figures in, instead of printing them")
 	fs.IntVar(&o.rounds, "rounds", minRounds, "how often each engine is measured")
 	fs.StringVar(&engines, "engines", "embedded,apache", "what to measure, in the order of a round")
-	fs.StringVar(&o.apacheDir, "dist", "", "`folder` of Apache ZooKeeper, if it is not found by itself")
+	fs.StringVar(&o.apacheDir, "dist", "", "`folder` of Apache ZooKeeper (default: the newest release that 'make tools' has downloaded)")
 	fs.StringVar(&o.zooctl, "zooctl", "", "`program` whose commands are measured, such as an earlier release; the servers stay those of this source")
 	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(allParts(), ",")+" (default: all except "+strings.Join(optInParts(), ",")+")")
 	fs.DurationVar(&o.duration, "duration", 3*time.Second, "how long each operation is measured in a round")
@@ -163,6 +163,21 @@ func (o *options) wants(part string) bool {
 
 // wantsAny reports whether one of several parts is to be measured.
 func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(parts, o.wants) }
+
+// benchNewestApache calls bench with the newest Apache ZooKeeper, unless the options name a distribution or need none.
+func benchNewestApache(ctx context.Context, o options) (err error) {
+	if o.apacheDir == "" && slices.Contains(o.engines, engineApache) {
+		if o.apacheDir, err = os.MkdirTemp("", "zooctl-bench-"); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(o.apacheDir)) }()
+
+		if err := assembleDistribution(o.apacheDir, apacheJarDir); err != nil {
+			return err
+		}
+	}
+	return bench(ctx, o, os.Stdout, os.Stderr)
+}
 
 // bench runs the selected measurements, and prints the results or writes them to the -readme file.
 func bench(ctx context.Context, o options, out, stderr io.Writer) error {

@@ -19,6 +19,7 @@ const treeWidth = 1000
 const (
 	titleZkCliList = "`zkCli.sh ls -R`"
 	titleGetACL    = "`getACL` of each znode, 64 in flight"
+	titleCreate    = "transactions of 200 creates, 8 in flight"
 )
 
 // memoryRowSuffix is the suffix for the row with the peak memory of a command.
@@ -167,7 +168,7 @@ func (r *results) treeTable(engines []string) string {
 		if strings.HasSuffix(row, memoryRowSuffix) {
 			continue
 		}
-		if row == titleZkCliList || row == titleGetACL {
+		if row == titleZkCliList || row == titleGetACL || row == titleCreate {
 			baseline = row
 		}
 

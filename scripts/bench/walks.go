@@ -57,17 +57,11 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 			return err
 		}
 
-		// This command comes last, because it adds a baseline row of its own.
-		export := treeCommand{
-			title:           "`zooctl export --stable=false`, JSON with ACLs, one run",
-			znodes:          walkZnodes,
-			tree:            zooctlTree,
-			argv:            slices.Concat(ours, []string{"export", "--stable=false", "-o", "json", zooctlTree}),
-			isZooctl:        true,
-			printsEachZnode: true,
-			readsACLs:       true,
+		// These come last, because they add baseline rows of their own.
+		if err := measureExports(ctx, b, f); err != nil {
+			return err
 		}
-		return export.measure(ctx, b.conn, b.dir, f)
+		return measureImport(ctx, e, b, f)
 	}).runOn(ctx, o, engineApache)
 	if err != nil {
 		return "", err

@@ -149,7 +149,8 @@ nightly: ## repeat the tests with more samples and in more configurations, one g
 ## Generated files
 
 bench: ## run the benchmarks and rewrite their tables; only=NAME selects sections; needs 'make tools'
-	go run ./scripts/bench -readme docs/reference/benchmarks.md,scripts/bench/README.md -only "$(only)" $(flags)
+	scripts/ci/install.sh etcd
+	PATH="$(cache)/etcd/bin:$$PATH" go run ./scripts/bench -readme docs/reference/benchmarks.md,scripts/bench/README.md -only "$(only)" $(flags)
 
 frames: ## record frames of other clients and a real server; needs 'make tools'
 	go run ./scripts/capture $(cache)/venv/bin/python testdata/frames

@@ -3,8 +3,8 @@
 # ZooKeeper clients, MIT Kerberos, Wine and the linters. The script is idempotent.
 #
 # Usage: install.sh [PART…], where PART is wine, keeper (ClickHouse Keeper), fixture-jars, packages (the tools that check
-# a release), image-programs (the Debian packages in the server image), systemd-guest, hosts, or the name of a Go tool.
-# The default is everything except systemd-guest and hosts.
+# a release), image-programs (the Debian packages in the server image), systemd-guest, hosts, etcd (for the benchmarks),
+# or the name of a Go tool. The default is everything except systemd-guest, hosts and etcd.
 #
 # Tools that are not Debian packages go into a directory that all clones share. .cache contains links to them.
 set -euo pipefail
@@ -197,6 +197,17 @@ survey_hosts() {
   provide arm64-kernel unpack_arm64_kernel
 }
 
+# 'go install' rejects etcd's modules, because they have replace directives. A module that requires them ignores those.
+build_etcd() (
+  mkdir "$1"
+  cd "$1"
+  export CGO_ENABLED=0 GOFLAGS='-trimpath -mod=mod'
+  go mod init etcd
+  go get go.etcd.io/etcd/{server,etcdctl}/v3@"$2"
+  go build -o bin/etcd go.etcd.io/etcd/server/v3
+  go build -o bin/etcdctl go.etcd.io/etcd/etcdctl/v3
+)
+
 if [ $# -gt 0 ]; then
   for name; do
     case $name in
@@ -208,6 +219,7 @@ if [ $# -gt 0 ]; then
       locales) [ -f /usr/share/i18n/locales/de_DE ] || need+=(locales); install_needed ;;
       systemd-guest) systemd_guest ;;
       hosts) survey_hosts ;;
+      etcd) provide etcd build_etcd v3.7.5 ;;
       *) tool "$name" ;;
     esac
   done

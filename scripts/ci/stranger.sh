@@ -31,21 +31,21 @@ umask 077
 fail() { echo "$*" >&2; exit 1; }
 as_stranger() { setpriv --reuid=nobody --regid=nogroup --clear-groups env -i "${settings[@]}" "$@"; }
 from_readme() {
-  grep -qxF "$*" README.md || fail "README.md does not contain '$*'"
-  as_stranger "$@"
+  grep -qxF "$1" README.md || fail "README.md does not contain '$1'"
+  as_stranger sh -c "$1"
 }
 # The go command keeps its counters in .config/go.
 user_files() { find . "$dir/home" -path '*/.config/go' -prune -o -type f -printf '%p %T@\n' | sort; }
 check_demo() {
   local out
-  out=$(printf '%s\n' 'lock run /l -- echo locked' 'barrier run /b 1 -- echo passed' | "$@" demo)
+  out=$(printf '%s\n' 'lock run /l -- echo locked' 'barrier run /b 1 -- echo passed' | "$@")
   [[ $out == *locked*passed* ]] || fail "the demo printed '$out', want 'locked' and 'passed'"
 }
 
 as_stranger go version
-check_demo from_readme go run ./cmd/zooctl
+check_demo from_readme 'make build && ./zooctl demo'
 before=$(user_files)
-from_readme make test
+from_readme 'make test'
 diff <(echo "$before") <(user_files) || fail "'make test' changed these files, want no changes"
-from_readme go install ./cmd/zooctl
-check_demo as_stranger zooctl
+from_readme 'make install'
+check_demo as_stranger zooctl demo
