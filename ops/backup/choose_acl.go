@@ -61,7 +61,7 @@ func hasFixedDefaultACL(c *ops.Conn) bool { return !c.InheritsACL() && !c.Copies
 func (i *importer) factsOf(n sourceNode) aclFacts {
 	return aclFacts{
 		open:           n.isOpen && !isRestricted(n.ACL) && !i.acceptsAnyACL(n.Node),
-		listed:         n.listsACL || n.hasOwnEntries,
+		listed:         (n.listsACL && !i.leavesTopLevel) || n.hasOwnEntries,
 		isRoot:         n.Path == i.root,
 		isRestore:      i.isRestore,
 		keepRestricted: i.KeepRestricted,

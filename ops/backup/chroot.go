@@ -67,21 +67,35 @@ func isLive(t Tree) bool {
 
 // isRestore reports whether importing t to path on c puts it at its own full path. path is [ImportOptions.Path].
 func isRestore(c *ops.Conn, t Tree, path string) bool {
-	origin := t.Root()
+	// The caller's own tree records no chroot, so without a destination its paths are those of c.
+	origin, isOwnTree := originOf(t)
+	return (isOwnTree && path == "") || c.Absolute(cmp.Or(path, t.Root())) == origin
+}
+
+// leavesTopLevel reports whether t was read from a child of an ensemble's "/", and the destination on c is not one.
+// A restricted "/" keeps strangers from adding applications, so it does not show that a child is open on purpose.
+func leavesTopLevel(c *ops.Conn, t Tree, destination string) bool {
+	origin, _ := originOf(t)
+	return origin != "" && ops.Parent(origin) == "/" && ops.Parent(c.Absolute(destination)) != "/"
+}
+
+// originOf returns the full path that t was read from, or "" for a hand-made directory. It also reports whether t is
+// implemented outside this package.
+func originOf(t Tree) (origin string, isOwnTree bool) {
+	origin = t.Root()
 	switch t := t.(type) {
 	case *filteredTree:
-		return isRestore(c, t.Tree, path)
+		return originOf(t.Tree)
 	case *Folder:
-		origin = cmp.Or(t.dir.Path(), t.dir.Origin()) // "" for a hand-made directory
+		origin = cmp.Or(t.dir.Path(), t.dir.Origin())
+		if origin == "" {
+			return "", false
+		}
 	case *Subtree, *File, *Move, *mergedTree:
 	default:
-		// The caller's own tree records no chroot, so without a destination its paths are those of c.
-		if path == "" {
-			return true
-		}
+		isOwnTree = true
 	}
-
-	return origin != "" && c.Absolute(cmp.Or(path, t.Root())) == fullPath(chrootOf(t), origin)
+	return fullPath(chrootOf(t), origin), isOwnTree
 }
 
 // fullPath prefixes path with chroot, which may be "".

@@ -152,6 +152,7 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 		i.root = tree.Root()
 	}
 	i.isRestore = isRestore(c, tree, o.Path)
+	i.leavesTopLevel = leavesTopLevel(c, tree, i.root)
 	i.isLive = isLive(tree)
 	_, i.isMove = tree.(*Move)
 	p := &Plan{i}

@@ -137,7 +137,7 @@ func (m *Move) inheritsAt(ctx context.Context, to string) (bool, error) {
 			return false, err
 		}
 		facts.open = !isRestricted(root.ACL)
-		facts.listed = root.ACL != nil
+		facts.listed = root.ACL != nil && !leavesTopLevel(m.conn, m, to)
 		break
 	}
 	if chooseACL(facts) == useSourceACL {

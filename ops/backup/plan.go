@@ -28,6 +28,7 @@ type importer struct {
 	serverIdentities []wire.Identity // identities reported by WhoAmI; loaded lazily
 	root             string          // destination path
 	isRestore        bool            // root is the full path that the tree came from
+	leavesTopLevel   bool            // see [leavesTopLevel]
 	isMove           bool            // the source is deleted afterwards
 	isLive           bool            // this process has read the tree from an ensemble
 	hashSeed         maphash.Seed

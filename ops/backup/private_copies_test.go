@@ -186,3 +186,19 @@ func TestImportWarnsOfMixedExport(t *testing.T) {
 		assert.Len(t, messages, want, "messages for mixed: %t", mixed)
 	}
 }
+
+func TestRestrictedRootDoesNotKeepACopyOfItsChildOpen(t *testing.T) {
+	_, c := startWithAuth(t, alice)
+	ctx := t.Context()
+	create(t, c, "/vault", "", c.Identities()...)
+	create(t, c, "/stage", "")
+	create(t, c, "/stage/key", "")
+	must.Get(c.SetACL(ctx, "/", c.Identities(), ops.Any))(t)
+	t.Cleanup(func() { must.Get(c.SetACL(context.WithoutCancel(ctx), "/", wire.WorldACL(), ops.Any))(t) })
+	file := export(t, c, "/stage", backup.ExportOptions{})
+
+	for path, want := range map[string][]ops.ACL{"/vault/stage": c.Identities(), "/renamed": wire.WorldACL()} {
+		must.Get(backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{Path: path}))(t)
+		assert.Equal(t, want, aclOf(t, c, path+"/key"), "ACL below %s", path)
+	}
+}

@@ -118,3 +118,10 @@
   new: '|| (!d.A.anyData && !ignore.sameData(d.A.Data, d.B.Data))'
   package: ./cmd/internal/znode
   test: TestScript/cli/hand_made_directory
+
+- promise: A restricted root does not keep a copy of its child open.
+  file: ops/backup/choose_acl.go
+  old: ' && !i.leavesTopLevel'
+  new: ''
+  package: ./ops/backup
+  test: TestRestrictedRootDoesNotKeepACopyOfItsChildOpen
