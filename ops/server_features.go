@@ -186,9 +186,12 @@ func (c *Conn) detectMeanwhile(ctx context.Context) (wait func()) {
 }
 
 // DetectServers determines the server implementation and caches the result. Calling it is optional, but
-// running it concurrently with another request saves a round trip later. Errors are ignored, because any
-// operation that needs the result repeats the detection.
-func (c *Conn) DetectServers(ctx context.Context) { _, _ = c.serverKind(ctx) }
+// running it concurrently with another request saves a round trip later. A caller may ignore the error, because
+// any operation that needs the result repeats the detection.
+func (c *Conn) DetectServers(ctx context.Context) error {
+	_, err := c.serverKind(ctx)
+	return err
+}
 
 // IsClickHouseKeeper reports whether the servers are known to be ClickHouse Keeper. It sends no request, so
 // it returns false until [Conn.DetectServers] or another operation has detected the kind of server.

@@ -35,7 +35,7 @@ func (s *Sessions) EndSession(ctx context.Context) (err error) {
 		s.shell.sessions.storeConn(key, nil)
 
 		detecting, cancel := context.WithTimeout(ctx, 2*time.Second)
-		conn.DetectServers(detecting) // so that Close does not expect a reply from ClickHouse Keeper
+		_ = conn.DetectServers(detecting) // so that Close does not expect a reply from ClickHouse Keeper
 		cancel()
 		err = cmp.Or(err, conn.Close())
 	}

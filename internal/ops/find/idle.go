@@ -43,13 +43,14 @@ type candidate struct {
 // deletion, so it reads all of them first.
 func (f *Filter) yieldIdle(ctx context.Context, conn *ops.Conn, roots []string, failures *ops.Failures, yield func(ops.Visit, error) bool) {
 	candidates, err := f.readCandidates(ctx, conn, roots, failures)
+	if err == nil {
+		err = conn.DetectServers(ctx)
+	}
 	if err != nil {
 		yield(ops.Visit{}, err)
 		return
 	}
 
-	// DetectServers ignores errors, so it comes after the walk, which has shown that the servers answer.
-	conn.DetectServers(ctx)
 	if conn.IsClickHouseKeeper() {
 		if f.MayDelete {
 			yield(ops.Visit{}, ErrIdleOnKeeper)

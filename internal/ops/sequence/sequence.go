@@ -25,8 +25,7 @@ func MayHideCounter(ctx context.Context, c *ops.Conn, f ops.Found) bool {
 		return false
 	}
 
-	c.DetectServers(ctx)
-	return c.IsClickHouseKeeper()
+	return c.DetectServers(ctx) != nil || c.IsClickHouseKeeper()
 }
 
 // HasSuffix reports whether a name or path ends with ten digits, as a sequential znode's does.

@@ -233,3 +233,20 @@ func TestIdleOnlyListsOnClickHouseKeeper(t *testing.T) {
 	o.mustRun("find /jobs --min-depth 1 --older 0s --delete")
 	o.requireTree(before.without("/jobs/a"), "find --older --delete")
 }
+
+func TestIdleDeletesNothingIfKindOfServerIsUnknown(t *testing.T) {
+	t.Parallel()
+	o := newKeeperOperator(t)
+	o.create("/one/jobs/a/config", "value")
+	before := o.snapshot()
+
+	proxy := faultproxy.New(t, o.other.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Path == "/keeper/api_version" {
+			return faultproxy.Fate{Code: wire.CodeSystemError}
+		}
+		return faultproxy.Fate{}
+	}})
+	line := "find /jobs --depth 1 --idle 0s --delete --servers " + proxy.Addr + o.other.Absolute("/one")
+	assert.NotZero(t, o.run(line, &dialog{}), "exit code of %s", line)
+	o.requireTree(before, line)
+}

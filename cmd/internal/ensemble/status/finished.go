@@ -26,7 +26,7 @@ func (r *Report) CountFinished(ctx context.Context, conn *ops.Conn) error {
 	}
 
 	// On ClickHouse Keeper, Cversion does not tell how many children were deleted.
-	conn.DetectServers(ctx)
+	_ = conn.DetectServers(ctx)
 	if conn.IsClickHouseKeeper() {
 		return nil
 	}

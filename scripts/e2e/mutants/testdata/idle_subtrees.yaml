@@ -139,3 +139,10 @@
   new: 'done > 0'
   package: ./cmd/internal/e2e/safeguards
   test: TestIdleNamesALargeSubtreeThatALostReplyLeavesPartlyDeleted
+
+- promise: Nothing idle is deleted if the kind of server is unknown.
+  file: internal/ops/find/idle.go
+  old: 'err = conn.DetectServers(ctx)'
+  new: '_ = conn.DetectServers(ctx)'
+  package: ./cmd/internal/e2e/safeguards
+  test: TestIdleDeletesNothingIfKindOfServerIsUnknown
