@@ -50,7 +50,10 @@ func PlainWords(argv []string) []string {
 	return plain
 }
 
-// Contains reports whether an argument of argv contains text, not counting shell variables such as ${#}.
+// Contains reports whether an argument of argv contains text, not counting shell variables such as ${#} and Go
+// templates such as {{.}}.
 func Contains(argv []string, text string) bool {
-	return slices.ContainsFunc(argv[1:], func(arg string) bool { return strings.Count(arg, text) > strings.Count(arg, "$"+text) })
+	return slices.ContainsFunc(argv[1:], func(arg string) bool {
+		return strings.Count(arg, text) > strings.Count(arg, "$"+text)+strings.Count(arg, "{"+text+"}")
+	})
 }

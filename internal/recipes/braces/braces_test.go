@@ -26,6 +26,7 @@ func TestOnlyPlaceholdersInPlainWordsAreMistaken(t *testing.T) {
 		{[]string{"find", ".", "-exec", "rm", "{}", "+"}, "", ""},
 		{[]string{"nice", "/usr/bin/xargs", "-I", "{}", "rm", "{}"}, "", ""},
 		{[]string{"parallel", "echo", "{.}"}, "", ""},
+		{[]string{"docker", "inspect", "-f", "{{.}}", "{}"}, "{}", ""},
 		{[]string{"./{}"}, "", ""},
 	} {
 		var want []string
