@@ -101,6 +101,22 @@ func destinationFlags(cmd *cobra.Command) []string {
 	return []string{"--servers", target.RedactServers(prefix)}
 }
 
+// locationDeniedHint names no command, because an error does not say which location's ensemble has denied access.
+const locationDeniedHint = "the znode's ACL must grant access to the login for its location, which comes from its context or from --auth"
+
+// namesEnsemble reports whether an argument of cmd is a location with an ensemble, as in "prod:/a".
+func namesEnsemble(cmd *cobra.Command) bool {
+	if cmd == nil {
+		return false
+	}
+	for i, arg := range cmd.Flags().Args() {
+		if prefix, _, found := argument.CutEnsemble(arg); found && prefix != ":" && spec.Of(cmd).KindAt(i) == spec.Location {
+			return true
+		}
+	}
+	return false
+}
+
 // hintApplies reports whether the flag that a hint suggests can be added to cmd. That flag is onlyFlag if
 // set, or else the hint's first word. A hint that suggests no flag always applies.
 func hintApplies(cmd *cobra.Command, hint, onlyFlag string) bool {

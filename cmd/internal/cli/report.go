@@ -221,6 +221,9 @@ func (r *Reporter) chooseHint(err error, p Problem, standard outcome.Hint) strin
 	if t != nil {
 		ranked = append(ranked, t.Hint(err, p.Path))
 	}
+	if own.Flag == "auth" && p.Op != "connect" && namesEnsemble(r.line.cmd) {
+		ranked = append(ranked, locationDeniedHint)
+	}
 	if t != nil && own.Flag == "auth" && p.Op != "connect" {
 		ranked = append(ranked, target.DeniedHint(t))
 	}

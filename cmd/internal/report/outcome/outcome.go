@@ -94,7 +94,7 @@ var outcomes = []struct {
 	{ops.ErrReadOnly, exit.NotAuthorized, Hint{}},
 	{ops.ErrFenced, exit.Lost, Hint{Text: "this write was not applied; stop the work that the lock protects, because another client may hold the lock now; " + DaemonLockHint}},
 	{ops.ErrNoFence, exit.Usage, Hint{}},
-	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
+	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers lack this feature, or have it turned off"}},
 	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{Text: "writes are disabled by --read-only or by the settings of the selected context"}},
 	{mutation.ErrProtected, exit.NotAuthorized, Hint{Text: "the context (saved connection) is marked as protected, so every change needs confirmation; use --yes to confirm the change", Flag: "yes"}},
 	{failure.ErrNotConfirmed, exit.Usage, Hint{}},
