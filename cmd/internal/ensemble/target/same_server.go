@@ -27,25 +27,15 @@ func shareServer(a, b []string) bool {
 	// An SRV address that does not resolve has no servers to match.
 	a, _ = dns.ResolveServers(ctx, a)
 	b, _ = dns.ResolveServers(ctx, b)
-	return slices.ContainsFunc(a, func(x string) bool {
-		return slices.ContainsFunc(b, func(y string) bool { return sameServer(ctx, x, y) })
-	})
-}
 
-func sameServer(ctx context.Context, a, b string) bool {
-	hostA, portA, errA := net.SplitHostPort(a)
-	hostB, portB, errB := net.SplitHostPort(b)
-	if errA != nil || errB != nil || portA != portB {
-		return false
+	anyFamily := func(netip.Addr) bool { return true }
+	ofB := addressesOf(ctx, b, anyFamily)
+	for address := range addressesOf(ctx, a, anyFamily) {
+		if ofB[address] {
+			return true
+		}
 	}
-	if strings.EqualFold(strings.TrimSuffix(hostA, "."), strings.TrimSuffix(hostB, ".")) {
-		return true
-	}
-
-	// A name that does not resolve has no addresses to match.
-	ipsA, _ := dns.Resolve(ctx, hostA)
-	ipsB, _ := dns.Resolve(ctx, hostB)
-	return slices.ContainsFunc(ipsA, func(ip netip.Addr) bool { return slices.Contains(ipsB, ip) })
+	return false
 }
 
 // equalServers reports whether each server of one list is in the other, by name or by IP address. Like
