@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/localcluster"
 )
 
 // clientBenchmark measures one client library against one running ensemble.
@@ -84,6 +87,7 @@ func withEngines(ctx context.Context, o *options, setups []engineSetup, use func
 		}
 
 		return withClients(ctx, o, e, func(clients []clientBenchmark) error {
+			clients = append(clients, singleWriter(e, o.duration))
 			for _, c := range clients {
 				for range c.warmUpRuns {
 					if err := c.measure(ctx, new(sampleSet)); err != nil {
@@ -98,4 +102,80 @@ func withEngines(ctx context.Context, o *options, setups []engineSetup, use func
 
 	_, err := next.runOn(ctx, o, o.engines[len(setups)])
 	return err
+}
+
+// singleWriter returns a benchmark of a client that waits for each write before it sends the next. It measures every
+// server for the given time, because a write takes a different path on the leader than on a follower.
+func singleWriter(e *ensemble, duration time.Duration) clientBenchmark {
+	measure := func(ctx context.Context, f *sampleSet) error {
+		st, err := e.Cluster.Status(ctx) // the roles may have changed under load
+		if err != nil {
+			return err
+		}
+		return measureSingleWrites(ctx, st.Nodes, duration, f)
+	}
+
+	// The ensemble's warm-up keeps the servers' queues full. The JVM must also compile the code that waits for requests.
+	return clientBenchmark{title: "go-zookeeper, one write at a time", warmUpRuns: 2, measure: measure}
+}
+
+// measureSingleWrites records the rate of sequential creates on each server, starting with the leader.
+func measureSingleWrites(ctx context.Context, nodes []localcluster.NodeStatus, duration time.Duration, f *sampleSet) error {
+	var leaders, followers []string
+	for _, n := range nodes {
+		switch n.State {
+		case "leader":
+			leaders = append(leaders, n.Address)
+		case "follower":
+			followers = append(followers, n.Address)
+		}
+	}
+	if len(leaders) != 1 || len(followers) != len(nodes)-1 {
+		return fmt.Errorf("expected one leader and %d followers, got %+v", len(nodes)-1, nodes)
+	}
+
+	for i, server := range slices.Concat(leaders, followers) {
+		role := "the leader"
+		if i > 0 {
+			role = fmt.Sprint("follower ", i)
+		}
+
+		rate, err := sequentialCreateRate(ctx, server, duration)
+		if err != nil {
+			return fmt.Errorf("on %s: %w", role, err)
+		}
+		f.add("create on "+role, perSecond, rate)
+	}
+	return nil
+}
+
+// sequentialCreateRate creates znodes one after the other on one server, and returns the creates per second. It
+// creates at least one znode, and deletes the znodes afterwards.
+func sequentialCreateRate(ctx context.Context, server string, duration time.Duration) (float64, error) {
+	c, err := connect(ctx, server)
+	if err != nil {
+		return 0, err
+	}
+	defer c.Close()
+
+	env := benchEnv{ensemble: &ensemble{Servers: []string{server}}, path: "/single"}
+	if err := create(c, env.path, nil); err != nil {
+		return 0, err
+	}
+
+	value := slices.Repeat([]byte("v"), valueSize)
+	created := 0
+	began := time.Now()
+	for created == 0 || time.Since(began) < duration {
+		if ctx.Err() != nil {
+			return 0, context.Cause(ctx)
+		}
+		if err := create(c, fmt.Sprintf("%s/%d", env.path, created), value); err != nil {
+			return 0, err
+		}
+		created++
+	}
+	rate := float64(created) / time.Since(began).Seconds()
+
+	return rate, env.deleteZnodes(ctx)
 }

@@ -7,6 +7,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
 func TestBenchmarkWarmUpEndsOnlyWhenMeasurementsStopImproving(t *testing.T) {
@@ -48,4 +51,26 @@ func TestBenchmarkReportShowsRangeIfMeasurementsVaryWidely(t *testing.T) {
 	for _, row := range []string{"| noise | 1/s | 1/s | **1.0** (0.30–3.0) |", "| equal", "| faster"} {
 		assert.Contains(t, got, row, "result table")
 	}
+}
+
+func TestSingleWritesAreMeasuredOnTheLeaderAndEachFollower(t *testing.T) {
+	// Each role deletes its znodes, or the next one would fail on this shared server.
+	server := clustertest.Start(t, 1)
+	nodes := []localcluster.NodeStatus{
+		{Address: server, State: "follower"},
+		{Address: server, State: "leader"},
+		{Address: server, State: "follower"},
+	}
+
+	var f sampleSet
+	require.NoError(t, measureSingleWrites(t.Context(), nodes, 0, &f))
+	var rows []string
+	for _, s := range f.samples {
+		rows = append(rows, s.row)
+		assert.Positive(t, s.value, "rate of %s", s.row)
+	}
+	assert.Equal(t, []string{"create on the leader", "create on follower 1", "create on follower 2"}, rows, "rows")
+
+	nodes[2].State = "waiting"
+	assert.ErrorContains(t, measureSingleWrites(t.Context(), nodes, 0, &f), "expected one leader and 2 followers")
 }
