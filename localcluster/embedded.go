@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -176,6 +177,8 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 	cfg.Join = in.isKnownToPeers() // a known server that has lost its data must rejoin instead of bootstrapping
 
 	shareProcessors(len(in.Peers))
+	keepProcessorDuringSyncs(runtime.GOMAXPROCS(0), !in.NoSync)
+
 	term := make(chan os.Signal, 1)
 	signal.Notify(term, syscall.SIGTERM)
 	signal.Ignore(os.Interrupt, syscall.SIGHUP) // the supervisor handles them

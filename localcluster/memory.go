@@ -44,6 +44,21 @@ func shareProcessors(servers int) {
 	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0)/max(servers, 1), 1))
 }
 
+// syncTimerSlack is longer than an fsync on a fast disk, and much shorter than a Raft tick.
+const syncTimerSlack = time.Millisecond
+
+// keepProcessorDuringSyncs stops the runtime from switching threads for each short fsync.
+//
+// The runtime's monitor thread polls every 20 µs. If it finds the only processor in a system call, it hands the
+// processor to another thread. For a single write, the polling and the thread switches take a third of the
+// servers' CPU time. Timer slack makes the monitor poll less often, so that a short fsync returns first. In exchange,
+// other requests wait longer for the handoff during a slow fsync.
+func keepProcessorDuringSyncs(processors int, fsync bool) {
+	if processors == 1 && fsync {
+		setTimerSlack(syncTimerSlack)
+	}
+}
+
 // freeMemoryWhenIdle returns unused memory to the operating system whenever the server becomes idle, until
 // ctx is done.
 func freeMemoryWhenIdle(ctx context.Context) {
