@@ -3,6 +3,8 @@ package admin
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"slices"
 	"strconv"
@@ -28,7 +30,14 @@ type sessionJSON struct {
 	LastOp      string      `json:"last_op,omitempty"`
 	Latency     metricValue `json:"latency_ms"`
 	Ephemerals  []string    `json:"ephemerals"`
-	Watches     []string    `json:"watches" null:"unknown"` // nil if the session's server does not list watches
+	Watches     watchList   `json:"watches"`
+}
+
+// watchList is nil if the session's server does not list watches. Unlike other nil slices, it is then encoded as null.
+type watchList []string
+
+func (l watchList) MarshalJSONTo(enc *jsontext.Encoder) error {
+	return json.MarshalEncode(enc, []string(l), json.FormatNilSliceAsNull(true))
 }
 
 func newSessions(a *cli.App) *cobra.Command {

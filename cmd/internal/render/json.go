@@ -4,12 +4,18 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"io"
 	"unicode/utf8"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 )
+
+// jsonOptions encode as [json.Marshal] does, but leave HTML unescaped and show a nil slice as [] instead of null. A nil
+// []byte becomes "".
+var jsonOptions = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsonv2.FormatNilSliceAsNull(false), jsontext.EscapeForHTML(false))
 
 // writeJSON writes v as JSON. A list is an array with one element per line, so that it can be written
 // incrementally and read line by line. A stream is JSON Lines. A single value is indented on a terminal.
@@ -80,29 +86,25 @@ func (p Printer) writeJSONValue(w *bufio.Writer, value any, indent bool) error {
 
 // compactJSON encodes v as single-line JSON without a trailing newline.
 func compactJSON(v any, terminal bool) ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(jsonWriter{&b, terminal})
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(withEmptySlices(v))
-	return withHexIDs(bytes.TrimSuffix(b.Bytes(), []byte("\n"))), err
+	text, err := jsonv2.Marshal(v, jsonOptions)
+	if err != nil {
+		return nil, err
+	}
+
+	if terminal {
+		text = escapeQuoted(text)
+	}
+	return withHexIDs(text), nil
 }
 
 // JSONWriter returns a writer that makes JSON safe for a terminal by escaping control characters. Each Write
 // must contain complete JSON values.
-func JSONWriter(w io.Writer) io.Writer { return jsonWriter{w, true} }
+func JSONWriter(w io.Writer) io.Writer { return jsonWriter{w} }
 
-// jsonWriter escapes control characters in JSON if terminal is set. It expects one complete value per Write,
-// as [json.Encoder] provides.
-type jsonWriter struct {
-	io.Writer
-
-	terminal bool
-}
+// jsonWriter escapes control characters in JSON. It expects one complete value per Write, as [json.Encoder] provides.
+type jsonWriter struct{ io.Writer }
 
 func (w jsonWriter) Write(b []byte) (int, error) {
-	if !w.terminal {
-		return w.Writer.Write(b)
-	}
 	if _, err := w.Writer.Write(escapeQuoted(b)); err != nil {
 		return 0, err
 	}

@@ -5,11 +5,11 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // Limits on flattening a value. Every field is stored with its full path, so a small but deeply nested value
@@ -53,90 +53,57 @@ func flatten(data []byte) (map[string]string, bool) {
 	if len(data) == 0 {
 		return nil, true
 	}
-	if !utf8.Valid(data) || !json.Valid(data) {
-		return nil, false
-	}
-	if first := bytes.TrimSpace(data)[0]; first != '{' && first != '[' {
+
+	// IsValid rejects repeated names and unpaired surrogates, on whose meaning parsers disagree.
+	value := jsontext.Value(data)
+	if !value.IsValid() || (value.Kind() != '{' && value.Kind() != '[') {
 		return nil, false
 	}
 
-	l := flattener{data: data, in: json.NewDecoder(bytes.NewReader(data)), fields: make(map[string]string)}
-	l.in.UseNumber() // avoids rounding to float64
-	return l.fields, l.readValue("", 0)
+	f := flattener{in: jsontext.NewDecoder(bytes.NewReader(data)), fields: make(map[string]string)}
+	return f.fields, f.readValue("")
 }
 
-// flattener collects the leaf fields of one JSON value. Its methods return false if the value is ambiguous or
-// exceeds a limit.
+// flattener collects the leaf fields of one valid JSON value.
 type flattener struct {
-	data       []byte
-	in         *json.Decoder
+	in         *jsontext.Decoder
 	fields     map[string]string
 	memoryUsed int
 }
 
-func (f *flattener) nextToken() (json.Token, bool) {
-	from := f.in.InputOffset()
-	token, err := f.in.Token()
-	if s, ok := token.(string); ok && strings.ContainsRune(s, utf8.RuneError) {
-		// The decoder replaces an unpaired surrogate escape with U+FFFD, so different strings could compare
-		// as equal. Reject the string if its source may contain such an escape.
-		raw := bytes.ToLower(f.data[from:f.in.InputOffset()])
-		return token, !bytes.Contains(raw, []byte(`\ud`))
-	}
-	return token, err == nil
-}
-
-func (f *flattener) readValue(path string, depth int) bool {
+// readValue reads the value at path. It returns false if that exceeds a limit.
+func (f *flattener) readValue(path string) bool {
 	f.memoryUsed += fieldOverheadBytes + len(path)
-	token, ok := f.nextToken()
-	if !ok || depth > maxDepth || f.memoryUsed > maxBytes {
+	if f.in.StackDepth() > maxDepth || f.memoryUsed > maxBytes {
 		return false
 	}
 
-	switch token {
-	case json.Delim('{'):
-		ok = f.readObject(path, depth)
-	case json.Delim('['):
-		ok = f.readArray(path, depth)
-	default:
-		f.fields[path] = EncodeScalar(token)
+	token, _ := f.in.ReadToken() // the value is valid
+	kind := token.Kind()
+	switch {
+	case kind == '"':
+		f.fields[path] = EncodeScalar(token.String())
+		return true
+	case kind != '{' && kind != '[':
+		f.fields[path] = token.String() // a number keeps all its digits
 		return true
 	}
 
-	if ok {
-		_, ok = f.nextToken() // the closing bracket
-	}
-	return ok
-}
-
-func (f *flattener) readObject(path string, depth int) bool {
-	if !f.in.More() {
-		f.fields[cmp.Or(path, ".")] = "{}"
-	}
-
-	seen := make(map[string]bool)
-	for f.in.More() {
-		token, ok := f.nextToken()
-		name, _ := token.(string)
-		if !ok || seen[name] { // parsers disagree on the value of a repeated name
-			return false
+	n := 0
+	for ; f.in.PeekKind() != '}' && f.in.PeekKind() != ']'; n++ {
+		selector := "[" + strconv.Itoa(n) + "]"
+		if kind == '{' {
+			name, _ := f.in.ReadToken()
+			selector = fieldSelector(name.String())
 		}
-		seen[name] = true
-		if !f.readValue(path+fieldSelector(name), depth+1) {
+		if !f.readValue(path + selector) {
 			return false
 		}
 	}
-	return true
-}
 
-func (f *flattener) readArray(path string, depth int) bool {
-	if !f.in.More() {
-		f.fields[cmp.Or(path, ".")] = "[]"
-	}
-	for i := 0; f.in.More(); i++ {
-		if !f.readValue(path+"["+strconv.Itoa(i)+"]", depth+1) {
-			return false
-		}
+	end, _ := f.in.ReadToken()
+	if n == 0 {
+		f.fields[cmp.Or(path, ".")] = kind.String() + end.String()
 	}
 	return true
 }
