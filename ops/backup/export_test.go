@@ -1,6 +1,11 @@
 package backup
 
-import "time"
+import (
+	"io"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
 
 // WithSearchTime shortens the time for which an export looks for a consistent state.
 func WithSearchTime(o ExportOptions, limit time.Duration) ExportOptions {
@@ -9,4 +14,4 @@ func WithSearchTime(o ExportOptions, limit time.Duration) ExportOptions {
 }
 
 // NewReader exposes the reader of exports to tests.
-var NewReader = newExportReader
+func NewReader(r io.Reader) (*exportReader, error) { return newReader(r, ops.MaxRequest) }

@@ -121,8 +121,8 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 
 // asTruncated converts an EOF error into an error that reports a truncated file.
 func asTruncated(err error) error {
-	const sinceGo127 = "unexpected end of JSON input" // this *json.SyntaxError wraps nothing
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || err.Error() == sinceGo127 {
+	const endOfInput = "unexpected end of JSON input" // this *json.SyntaxError wraps nothing
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || err.Error() == endOfInput {
 		return errors.New("the file is truncated")
 	}
 	return err
@@ -149,9 +149,9 @@ func rewordForeignError(path, within string, err error) error {
 		want = "an object"
 	}
 
-	// Depending on the version of Go, the field's path also has the embedded struct or a list index.
+	// The message names the field without its list indexes.
 	names := slices.DeleteFunc(strings.Split(within+"."+bad.Field, "."), func(name string) bool {
-		return name == "Stat" || strings.Trim(name, "0123456789") == ""
+		return strings.Trim(name, "0123456789") == ""
 	})
 	if len(names) == 0 {
 		return fmt.Errorf("%s has the wrong type: got %s, want %s", path, bad.Value, want)

@@ -50,9 +50,7 @@ type exportReader struct {
 	sawEndRecord bool
 }
 
-// newExportReader returns an exportReader for r. It reads the header and fails with [ErrFormat] if r is not an export.
-func newExportReader(r io.Reader) (*exportReader, error) { return newReader(r, ops.MaxRequest) }
-
+// newReader returns an exportReader for r. It reads the header and fails with [ErrFormat] if r is not an export.
 func newReader(r io.Reader, maxValue int) (*exportReader, error) {
 	f := &exportReader{maxValue: maxValue}
 	raw := bufio.NewReader(r)
@@ -137,8 +135,7 @@ func rewordTypeError(err error) error {
 		return fmt.Errorf("expected one JSON object per line, got a JSON %s", bad.Value)
 	}
 
-	// Depending on the version of Go, the field's path also has the embedded struct or a list index.
-	field, _, _ := strings.Cut(strings.TrimPrefix(bad.Field, "Counters."), ".")
+	field, _, _ := strings.Cut(bad.Field, ".") // without a list index
 	return wrongTypeError(field, bad.Value)
 }
 
