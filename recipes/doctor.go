@@ -115,8 +115,8 @@ func diagnoseForeignChild(node string, stat ops.Stat) Finding {
 	}
 
 	key := name // Curator compares the part after the last "lock-", or the whole name
-	if i := strings.LastIndex(name, "lock-"); i >= 0 {
-		key = name[i+len("lock-"):]
+	if _, after, ok := strings.CutLast(name, "lock-"); ok {
+		key = after
 	}
 	switch {
 	case key < "0":

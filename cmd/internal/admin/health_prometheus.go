@@ -29,8 +29,8 @@ var prometheusMetrics = []struct {
 // verdictMetrics formats the verdict with and without an ensemble label. If several files contain the same
 // series, node_exporter serves only the first, so the unlabelled verdict can hide another ensemble's outage.
 func verdictMetrics(ensemble string, level health.Level) string {
-	if at := strings.LastIndex(ensemble, "@"); at >= 0 && strings.Contains(ensemble[:at], ":") {
-		ensemble = ensemble[at+1:] // a rejected connection string may contain USER:PASSWORD@
+	if login, servers, ok := strings.CutLast(ensemble, "@"); ok && strings.Contains(login, ":") {
+		ensemble = servers // a rejected connection string may contain USER:PASSWORD@
 	}
 	var m monitoring.Metrics
 	m.WriteHeader("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down, 3 if that is unknown.")

@@ -1,6 +1,7 @@
 package recipelayout
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -132,10 +133,8 @@ func TaskStarted(version int32) bool { return version > 0 }
 
 // WorkerName returns the name of a pool's worker without the suffix that makes it unique.
 func WorkerName(znode string) string {
-	if i := strings.LastIndexByte(znode, '.'); i > 0 {
-		return znode[:i]
-	}
-	return znode
+	name, _, _ := strings.CutLast(znode, ".")
+	return cmp.Or(name, znode)
 }
 
 // The children of a znode used by 'pool shard'.
