@@ -6,7 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mattn/go-runewidth"
+	"github.com/clipperhouse/displaywidth"
+	"github.com/olekukonko/tablewriter/pkg/twwidth"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
@@ -186,9 +187,13 @@ func ShortAge(d time.Duration) string {
 	return strconv.Itoa(int(d/(365*day))) + "y"
 }
 
+// ruler measures all text. It has the library and the East Asian setting with which tablewriter pads cells.
+// tablewriter's own functions would keep the text in a cache, and read .editorconfig files to measure a tab.
+var ruler = displaywidth.Options{EastAsianWidth: twwidth.IsEastAsian(), ControlSequences: true}
+
 // Width is the number of columns that s takes on a terminal: 2 for most characters of
-// Chinese, Japanese and Korean, 0 for accents that join the character before them.
-func Width(s string) int { return runewidth.StringWidth(s) }
+// Chinese, Japanese and Korean, 0 for colour sequences and for accents that join the character before them.
+func Width(s string) int { return ruler.String(s) }
 
 // Truncate cuts s to a number of columns.
-func Truncate(s string, width int) string { return runewidth.Truncate(s, max(0, width), "") }
+func Truncate(s string, width int) string { return ruler.TruncateString(s, max(0, width), "") }

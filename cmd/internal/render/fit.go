@@ -5,8 +5,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/mattn/go-runewidth"
-
 	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
@@ -164,7 +162,7 @@ func (f *tableFit) omissionNote(head []string) string {
 }
 
 // ellipsize truncates s to width columns, ending it with "…" if it was too long.
-func ellipsize(s string, width int) string { return runewidth.Truncate(s, max(1, width), "…") }
+func ellipsize(s string, width int) string { return ruler.TruncateString(s, max(1, width), "…") }
 
 // Wrap breaks a line into lines of at most width columns, at blanks where it can.
 func Wrap(line string, width int) []string {
@@ -173,7 +171,7 @@ func Wrap(line string, width int) []string {
 		end, columns := 0, 0
 		for end < len(line) {
 			r, size := utf8.DecodeRuneInString(line[end:])
-			columns += runewidth.RuneWidth(r)
+			columns += ruler.Rune(r)
 			if columns > width && end > 0 {
 				break
 			}

@@ -168,7 +168,7 @@ func (r *borderlessRenderer) Row(_ []string, row tw.Formatting) {
 func (r *borderlessRenderer) writeLine(texts, cells map[int]tw.CellContext) {
 	for i, width := range r.fit.widths {
 		text := texts[i].Data
-		blanks := strings.Repeat(" ", max(0, width-twwidth.Width(text)))
+		blanks := strings.Repeat(" ", max(0, width-Width(text)))
 		if i > 0 {
 			r.out.WriteString("  ")
 		}

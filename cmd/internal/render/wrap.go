@@ -4,8 +4,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/mattn/go-runewidth"
-
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -57,7 +55,7 @@ func lineLength(s string, width int) int {
 			lastBreak = at
 		}
 
-		columns += runewidth.RuneWidth(r)
+		columns += ruler.Rune(r)
 		switch {
 		case columns > width && lastBreak > 0:
 			return lastBreak

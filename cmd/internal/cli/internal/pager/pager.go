@@ -13,7 +13,6 @@ import (
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/internal/render"
-	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -83,13 +82,11 @@ func (p *pager) Write(b []byte) (int, error) {
 	return len(b), err
 }
 
-var colourSequence = lazyregexp.New("\x1b\\[[0-9;]*m")
-
 // fits reports whether the window has room for the buffered output and the next prompt.
 func (p *pager) fits() bool {
 	rows := p.Rows
 	for line := range bytes.Lines(p.buffered.Bytes()) {
-		width := render.Width(string(colourSequence().ReplaceAll(line, nil)))
+		width := render.Width(string(line))
 		rows -= 1 + max(0, width-1)/p.Columns
 		if rows <= 0 {
 			return false
