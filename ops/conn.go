@@ -103,9 +103,6 @@ type Conn struct {
 	// The znode names that recipes have reserved on this session.
 	reservations //nolint:unused // package reserve calls its unexported method
 
-	// Passes the warnings of recipes to cfg.OnMessage.
-	recipeWarner
-
 	cfg    Config
 	zkConn *zk.Conn
 	ctx    context.Context // cancelled when the session is closed or lost
@@ -155,9 +152,6 @@ type Conn struct {
 // reservations lets Conn implement [reserve.Session] without an exported field or method.
 type reservations = reserve.Table //nolint:unused // embedded in Conn
 
-// recipeWarner lets Conn be passed to [session.Warn] without an exported field or method.
-type recipeWarner = session.Warner
-
 // Dial opens a session. It fails with [ErrNoServer] if no server opens a session within cfg.ConnectTimeout,
 // or as soon as every server has refused several connections. If cfg.StartTimeout is set, Dial keeps
 // retrying refused connections until the longer of the two timeouts has passed. The default ConnectTimeout
@@ -200,7 +194,6 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		kerberos:     cfg.Kerberos.client(ctx, cfg.OnMessage),
 		reloader:     reloaderFor(cfg.TLS, cfg.Auth),
 		rotation:     newPasswordRotation(cfg.Auth),
-		recipeWarner: session.NewWarner(cfg.OnMessage),
 
 		hasNamelessLogin: slices.ContainsFunc(cfg.Auth, Auth.lacksUser),
 	}

@@ -32,9 +32,6 @@ func Label(op, path string) string { return failure.Label(op, path) }
 // FileError wraps an error from reading the file given by a flag.
 func FileError(flag, name string, err error) error { return failure.FileError(flag, name, err) }
 
-// InputFileError wraps an error from reading the file given as an argument.
-func InputFileError(name string, err error) error { return failure.InputFileError(name, err) }
-
 // WriteError wraps an error from writing the file given by a flag.
 func WriteError(flag, name string, err error) error { return failure.WriteError(flag, name, err) }
 

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -180,12 +178,6 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	v, err := ParseDuration(string(text))
 	*d = Duration(v)
 	return err
-}
-
-// ContextNames returns the names of all contexts, sorted.
-func (d Dirs) ContextNames() ([]string, error) {
-	all, err := d.readContexts()
-	return slices.Sorted(maps.Keys(all)), err
 }
 
 // MarshalText formats the duration in a form that UnmarshalText accepts.

@@ -48,7 +48,7 @@ func encodedValues() map[string]string {
 // A value that is written to a pipe must keep its exact bytes.
 func TestZnodeValuesAreDecodedOnlyForDisplay(t *testing.T) {
 	for data, want := range encodedValues() {
-		if got := Readable([]byte(data)); got != want {
+		if got := Styled([]byte(data)).Plain; got != want {
 			t.Errorf("%.40q is shown as %.200q, want %.200q", data, got, want)
 		}
 		assert.Equal(t, data, printed(t, Printer{}, Data{Items: []Datum{{Bytes: []byte(data)}}}), "piped value")
@@ -60,8 +60,8 @@ func FuzzReadable(f *testing.F) {
 		f.Add([]byte(data))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		text, line := Readable(data), Preview(data, 20)
-		assert.Equal(t, valuetext.Escape(text, "\n\t"), text, "Readable must escape control characters")
+		text, line := Styled(data).Plain, Preview(data, 20)
+		assert.Equal(t, valuetext.Escape(text, "\n\t"), text, "Styled must escape control characters")
 		assert.Equal(t, Escape(line), line, "Preview must escape control characters")
 		assert.LessOrEqual(t, Width(line), 20, "width of the preview %q", line)
 	})

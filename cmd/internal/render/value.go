@@ -8,11 +8,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// Readable formats data for a terminal, with control characters escaped. If the text is decoded
+// Styled formats data for a terminal, with colours and with control characters escaped. If the text is decoded
 // from another form, its first line says so.
-func Readable(data []byte) string { return valuetext.Decode(data).Styled(false, "get -o wide").Plain }
-
-// Styled is [Readable] with colours.
 func Styled(data []byte) palette.Text { return valuetext.Decode(data).Styled(true, "get -o wide") }
 
 func (w *textWriter) formatData(data []byte) string {
@@ -23,7 +20,7 @@ func (w *textWriter) formatData(data []byte) string {
 	return w.renderStyled(valuetext.Decode(data).Styled(w.colour, showAll))
 }
 
-// Preview returns the beginning of [Readable] on one line of at most width columns. For binary data in an unknown
+// Preview returns the beginning of [Styled] on one line of at most width columns. For binary data in an unknown
 // format, it returns only the size.
 func Preview(data []byte, width int) string {
 	return strings.Clone(ellipsize(valuetext.Decode(data).Words(width), width))

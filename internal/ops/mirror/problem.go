@@ -102,14 +102,3 @@ func (m *Mirror) isCausedByParent(p Problem) bool {
 	above, ok := m.problems[path.Dir(p.File)]
 	return ok && p.File != "." && p.Znode != "" && above.Znode != "" && !errors.Is(p.Err, ops.ErrNoAuth) && !errors.Is(above.Err, ops.ErrNoAuth)
 }
-
-// Problems returns the current problems, sorted by file name.
-func (m *Mirror) Problems() []Problem {
-	var all []Problem
-	for _, name := range slices.Sorted(maps.Keys(m.problems)) {
-		if p := m.problems[name]; !m.isCausedByParent(p) {
-			all = append(all, p)
-		}
-	}
-	return all
-}

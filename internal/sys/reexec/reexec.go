@@ -77,9 +77,3 @@ func executable() (string, error) {
 	}
 	return procSelfExe, nil
 }
-
-// Is reports whether environ, a NUL-separated environment as in /proc/PID/environ, belongs to a helper with
-// the given role.
-func Is(environ []byte, role string) bool {
-	return strings.Contains("\x00"+string(environ)+"\x00", "\x00"+roleVariable+"="+role+"\x00")
-}

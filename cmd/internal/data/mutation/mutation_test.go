@@ -34,7 +34,8 @@ func newFixture(t *testing.T) *fixture {
 	f := &fixture{t: t, conn: testzk.Dial(t, servers)}
 	f.Gate = &Gate{
 		Command: "rm", Ensemble: Ensemble{Servers: servers, Name: "context prod"}, Journal: journal.New(t.TempDir()),
-		Notice: func(string) {}, Warn: func(string) {}, Progress: NoProgress, Do: func(work Work) error { return work(t.Context(), f.conn) },
+		Notice: func(string) {}, Warn: func(string) {}, Progress: func(string, int) Bar { return hiddenBar{} },
+		Do: func(work Work) error { return work(t.Context(), f.conn) },
 	}
 	f.create("/app/a", "1")
 	f.create("/app/b", "2")

@@ -37,9 +37,17 @@ func (e *ensemble) MaxValue(context.Context) int            { return ops.MaxRequ
 func (e *ensemble) CheckSafeguards() error                  { return nil }
 func (e *ensemble) DiskSide(string) (_, _ string, ok bool)  { return "", "", false }
 
+type hiddenBar struct{}
+
+func (hiddenBar) Set(int)          {}
+func (hiddenBar) Show(string, int) {}
+func (hiddenBar) Stop()            {}
+
+func noProgress(string, int) mutation.Bar { return hiddenBar{} }
+
 func (e *ensemble) Gate() (*mutation.Gate, error) {
 	return &mutation.Gate{
-		Journal: journal.New(e.t.TempDir()), Notice: func(string) {}, Warn: func(string) {}, Progress: mutation.NoProgress,
+		Journal: journal.New(e.t.TempDir()), Notice: func(string) {}, Warn: func(string) {}, Progress: noProgress,
 		Do: func(work mutation.Work) error { return work(e.t.Context(), e.conn) },
 	}, nil
 }
@@ -50,7 +58,7 @@ func newEnsemble(t *testing.T) *ensemble {
 }
 
 func (e *ensemble) locations(from, to string) (_, _ location.Location) {
-	env := &location.Env{Names: e, Home: e, Notice: func(string) {}, Progress: mutation.NoProgress, ConnectionFlags: func(bool) []string { return nil }}
+	env := &location.Env{Names: e, Home: e, Notice: func(string) {}, Progress: noProgress, ConnectionFlags: func(bool) []string { return nil }}
 	return env.Parse(from), env.Parse(to)
 }
 
