@@ -85,7 +85,7 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 func uncheckedText(u doctor.Unchecked) string {
 	why := u.Why
 	switch {
-	case strings.Contains(why, "has no checksums"):
+	case why == doctor.NoChecksums:
 		why += ", which is normal for a new or embedded server"
 	case len(u.Words) > 0:
 		why = fmt.Sprintf("the data from server commands ('%s') is missing or incomplete: %s", strings.Join(u.Words, "', '"), why)

@@ -119,6 +119,9 @@ func (s *Servers) picture() *health.Picture {
 	return s.cachedPicture
 }
 
+// NoChecksums is the reason in [Unchecked] for a server that answers "hash", but has no checksums yet.
+const NoChecksums = "the server has no checksums of its tree"
+
 // omittedMetrics returns the metrics and settings missing from a server's replies. ZooKeeper 3.4 and
 // ClickHouse Keeper omit some.
 func (s *Servers) omittedMetrics(x *health.Server) []health.Unseen {
@@ -135,7 +138,7 @@ func (s *Servers) omittedMetrics(x *health.Server) []health.Unseen {
 	}
 
 	if sums, answered := s.digests[x.Address]; answered && len(sums) == 0 && x.Role != health.Standalone {
-		all = append(all, health.Unseen{What: "hash", Why: "the server has no checksums of its tree"})
+		all = append(all, health.Unseen{What: "hash", Why: NoChecksums})
 	}
 	return all
 }
