@@ -20,7 +20,7 @@ func TestWorkChecksPlaceholdersBeforeItTakesAnItem(t *testing.T) {
 	push(t, q, queue.PushOptions{}, "x; touch ran")
 
 	work := func(placeholder string, argv ...string) error {
-		return q.Work(t.Context(), runner.Command{Argv: argv, Dir: t.TempDir()}, queue.WorkOptions{Placeholder: placeholder, Drain: true})
+		return q.Work(t.Context(), runner.Command{Argv: argv, Dir: t.TempDir()}, queue.WorkOptions{Placeholder: placeholder, UntilEmpty: true})
 	}
 	assert.ErrorIs(t, work("{}", "sh", "-c", "echo {}"), ops.ErrBadArguments, "a placeholder in a script")
 	assert.ErrorIs(t, work("{}", "echo"), ops.ErrBadArguments, "a missing placeholder")
@@ -37,9 +37,9 @@ func TestWorkKeepsItemWhoseJobIsCutShort(t *testing.T) {
 	cmd := runner.Command{Argv: []string{"sh", "-c", "tail -f /dev/null &"}, Leftovers: 50 * time.Millisecond}
 
 	push(t, q, queue.PushOptions{}, "first")
-	assert.ErrorIs(t, q.Work(t.Context(), cmd, queue.WorkOptions{Drain: true}), queue.ErrDeadLetter, "Work with the default policy")
+	assert.ErrorIs(t, q.Work(t.Context(), cmd, queue.WorkOptions{UntilEmpty: true}), queue.ErrDeadLetter, "Work with the default policy")
 
 	cmd.Survivors = runner.SurvivorsWarn
 	push(t, q, queue.PushOptions{}, "second")
-	assert.NoError(t, q.Work(t.Context(), cmd, queue.WorkOptions{Drain: true}), "Work with SurvivorsWarn")
+	assert.NoError(t, q.Work(t.Context(), cmd, queue.WorkOptions{UntilEmpty: true}), "Work with SurvivorsWarn")
 }

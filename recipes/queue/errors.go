@@ -29,7 +29,7 @@ var (
 	// ErrClaimUnconfirmed means that a claim request got no reply and was abandoned. It may have been counted
 	// as an attempt, so the error matches [ops.ErrOutcomeUnknown].
 	ErrClaimUnconfirmed = errtext.New(ops.ErrOutcomeUnknown, "no server answered the request to claim an item; the item stays in the queue")
-	// ErrDeadLetter means that a worker with WorkOptions.Drain has finished, and that the queue has a dead letter
+	// ErrDeadLetter means that a worker with WorkOptions.UntilEmpty has finished, and that the queue has a dead letter
 	// that is newer than the worker. Any worker may have written it.
 	ErrDeadLetter = errors.New("an item has failed permanently and is now a dead letter")
 	// ErrBad means that there is unexpected data under the path of a queue. It matches [recipes.ErrBadData].

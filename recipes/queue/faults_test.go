@@ -87,7 +87,7 @@ func TestQueueWorkersResumeAfterSessionExpiresDuringOutage(t *testing.T) {
 	go func() {
 		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, runner.Command{
 			Argv: []string{"sh", "-c", `echo "begun $ZOOCTL_ITEM" >> ` + log + `; test -e ` + log + `.go || exec sleep 1000`},
-		}, queue.WorkOptions{Jobs: 2, Drain: true, Tries: 100, OnMessage: func(s string) {
+		}, queue.WorkOptions{Jobs: 2, UntilEmpty: true, Tries: 100, OnMessage: func(s string) {
 			t.Log(s)
 			if strings.HasPrefix(s, "the session was lost") {
 				once()
@@ -316,7 +316,7 @@ func TestItemIsRedeliveredIfBriefOutageInterruptsItsWorker(t *testing.T) {
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() { // this goroutine exits when ctx is canceled
-		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, cmd, queue.WorkOptions{Drain: true, Tries: 100})
+		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, cmd, queue.WorkOptions{UntilEmpty: true, Tries: 100})
 	}()
 	testwait.Until(t, "the command runs", func() bool { return len(readLog(t, log)) == 1 })
 

@@ -16,7 +16,7 @@ import (
 // stoppedCheckTimeout limits the search for dead letters in a worker that has been asked to stop.
 const stoppedCheckTimeout = 2 * time.Second
 
-// batch is the state of a worker with WorkOptions.Drain that outlasts its sessions. The other workers have a nil
+// batch is the state of a worker with WorkOptions.UntilEmpty that outlasts its sessions. The other workers have a nil
 // batch.
 type batch struct {
 	began atomic.Int64 // the zxid of the worker's first registration, or 0

@@ -19,21 +19,21 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestDrainFailsOnlyForNewDeadLetter(t *testing.T) {
+func TestUntilEmptyFailsOnlyForNewDeadLetter(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	cmd := runner.Command{Argv: []string{"sh", "-c", `[ "$ZOOCTL_ITEM" = good ] || exit 65`}}
 
 	push(t, q, queue.PushOptions{}, "bad", "good")
-	err := q.Work(t.Context(), cmd, queue.WorkOptions{Drain: true})
+	err := q.Work(t.Context(), cmd, queue.WorkOptions{UntilEmpty: true})
 	assert.ErrorIs(t, err, queue.ErrDeadLetter, "first batch")
 	assert.NotErrorIs(t, err, recipes.ErrHalted, "first batch")
 
 	push(t, q, queue.PushOptions{}, "good")
-	assert.NoError(t, q.Work(t.Context(), cmd, queue.WorkOptions{Drain: true}), "second batch on the same Queue")
+	assert.NoError(t, q.Work(t.Context(), cmd, queue.WorkOptions{UntilEmpty: true}), "second batch on the same Queue")
 }
 
-func TestDrainRemembersDeadLetterAfterSessionLoss(t *testing.T) {
+func TestUntilEmptyRemembersDeadLetterAfterSessionLoss(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	q := openQueue(t, dial(t, s), queue.Kazoo)
@@ -46,7 +46,7 @@ func TestDrainRemembersDeadLetterAfterSessionLoss(t *testing.T) {
 	next := func(context.Context) (*ops.Conn, error) { return conns[dials.Add(1)-1], nil }
 	ended := make(chan error, 1)
 	go func() {
-		ended <- queue.Serve(t.Context(), next, queue.Place{Path: "/q"}, runner.Command{Argv: []string{"sh", "-c", script, log}}, queue.WorkOptions{Drain: true})
+		ended <- queue.Serve(t.Context(), next, queue.Place{Path: "/q"}, runner.Command{Argv: []string{"sh", "-c", script, log}}, queue.WorkOptions{UntilEmpty: true})
 	}()
 
 	testwait.Until(t, "the second item starts", func() bool { return len(must.Get(os.ReadFile(log))(t)) > 0 })

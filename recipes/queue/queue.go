@@ -27,7 +27,7 @@ type Queue struct {
 	clientName string // the client's name in its claims and registrations
 
 	ownsSession bool   // Serve has dialed the session, and closes it when the worker returns
-	batch       *batch // nil unless the handle belongs to a worker with WorkOptions.Drain
+	batch       *batch // nil unless the handle belongs to a worker with WorkOptions.UntilEmpty
 
 	lineCache *lineCache // records which items are lines of text; see lines.go
 	finished  *finishedLog

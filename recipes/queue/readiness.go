@@ -81,7 +81,7 @@ func (w *worker) runChecks(ctx context.Context) {
 // nextItems is like Consumer.nextItems, but claims only while the health check passes.
 func (w *worker) nextItems(ctx context.Context, capacity func() int) ([]*Item, error) {
 	if w.Health == nil {
-		return w.consumer.nextItems(ctx, w.Drain, capacity)
+		return w.consumer.nextItems(ctx, w.UntilEmpty, capacity)
 	}
 
 	for {
@@ -90,7 +90,7 @@ func (w *worker) nextItems(ctx context.Context, capacity func() int) ([]*Item, e
 			return nil, err
 		}
 
-		items, err := w.consumer.nextItems(whileOpen, w.Drain, capacity)
+		items, err := w.consumer.nextItems(whileOpen, w.UntilEmpty, capacity)
 		if !errors.Is(context.Cause(whileOpen), errPaused) {
 			return items, err
 		}
@@ -105,17 +105,17 @@ func (w *worker) nextItems(ctx context.Context, capacity func() int) ([]*Item, e
 	}
 }
 
-// A paused worker with WorkOptions.Drain polls the queue, because a watch would wake it for every item. The interval
-// doubles from firstDrainPoll to slowestDrainPoll.
+// A paused worker with WorkOptions.UntilEmpty polls the queue, because a watch would wake it for every item. The interval
+// doubles from firstEmptyPoll to slowestEmptyPoll.
 const (
-	firstDrainPoll   = time.Second
-	slowestDrainPoll = 7 * time.Second
+	firstEmptyPoll   = time.Second
+	slowestEmptyPoll = 7 * time.Second
 )
 
 // awaitOpenGate blocks until the health check has passed, and returns a context that is canceled when a check fails.
-// With WorkOptions.Drain, it fails with ErrEmpty if other consumers empty the queue first.
+// With WorkOptions.UntilEmpty, it fails with ErrEmpty if other consumers empty the queue first.
 func (w *worker) awaitOpenGate(ctx context.Context) (context.Context, error) {
-	interval := firstDrainPoll
+	interval := firstEmptyPoll
 	for {
 		if whileOpen := w.gate.current(); whileOpen != nil {
 			return whileOpen, nil
@@ -127,7 +127,7 @@ func (w *worker) awaitOpenGate(ctx context.Context) (context.Context, error) {
 		}
 
 		var poll <-chan time.Time
-		if w.Drain {
+		if w.UntilEmpty {
 			poll = time.After(interval)
 		}
 
@@ -136,18 +136,18 @@ func (w *worker) awaitOpenGate(ctx context.Context) (context.Context, error) {
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
 		case <-poll:
-			interval = min(2*interval, slowestDrainPoll)
-			if err := w.consumer.checkDrained(ctx); err != nil {
+			interval = min(2*interval, slowestEmptyPoll)
+			if err := w.consumer.checkEmpty(ctx); err != nil {
 				return nil, err
 			}
 		}
 	}
 }
 
-// checkDrained fails with ErrEmpty if the queue has no waiting, claimed or delayed items. It claims nothing.
+// checkEmpty fails with ErrEmpty if the queue has no waiting, claimed or delayed items. It claims nothing.
 //
 // A count of the entries would not do. The servers may have lost the items, or the queue may have another layout.
-func (c *Consumer) checkDrained(ctx context.Context) error {
+func (c *Consumer) checkEmpty(ctx context.Context) error {
 	// The last entry usually outlives the others, so most calls need only this read.
 	if entries := c.listing.entries; len(entries) > 0 {
 		_, exists, err := c.q.conn.Exists(ctx, c.q.entryPath(entries[len(entries)-1].name))

@@ -19,7 +19,7 @@ import (
 // [ErrDeadLetter] covers the dead letters of all its sessions.
 func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), at Place, cmd runner.Command, o WorkOptions) error {
 	var b *batch
-	if o.Drain {
+	if o.UntilEmpty {
 		ctx = rollback.WithDetector(ctx)
 		b = new(batch)
 	}
@@ -97,7 +97,7 @@ func workOnSession(ctx, waitCtx context.Context, c *ops.Conn, at Place, cmd runn
 	return q.Work(ctx, cmd, o)
 }
 
-// awaitQueue blocks until the queue exists and returns true. It rejects a pool. If o.Drain is set, it does not
+// awaitQueue blocks until the queue exists and returns true. It rejects a pool. If o.UntilEmpty is set, it does not
 // wait. It returns false without an error if the worker should exit.
 func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err error) {
 	err = q.retryRead(ctx, func() (err error) {
@@ -123,7 +123,7 @@ func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err
 	if o.OnMessage != nil {
 		o.OnMessage(fmt.Sprintf("there is no queue %s yet", q.path))
 	}
-	if o.Drain {
+	if o.UntilEmpty {
 		return false, nil
 	}
 

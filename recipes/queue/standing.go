@@ -273,7 +273,7 @@ func (w *worker) backOff(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, job.FailingWorkerBackoff.DelayAfter(w.backoffCount))
 	defer cancel()
 	for await.Sleep(ctx, job.FailingWorkerBackoff.First) && w.mustBackOff(ctx) {
-		if w.Drain {
+		if w.UntilEmpty {
 			if names, err := w.q.children(ctx, w.q.entriesDir); err == nil && len(names) == 0 {
 				return
 			}

@@ -110,7 +110,7 @@ func TestWorkerDoesNotCountBrokenStdoutPipeAsFailedAttempt(t *testing.T) {
 	defer w.Close()
 	r.Close()
 
-	err = q.Work(t.Context(), runner.Command{Argv: []string{"yes"}, Stdout: w}, queue.WorkOptions{Tries: 1, Drain: true})
+	err = q.Work(t.Context(), runner.Command{Argv: []string{"yes"}, Stdout: w}, queue.WorkOptions{Tries: 1, UntilEmpty: true})
 	require.ErrorIs(t, err, syscall.EPIPE, "Work")
 
 	i := claimNext(t, q.NewConsumer())
@@ -127,7 +127,7 @@ func TestWorkerExitsIfFailedItemIsTooLargeForDeadLetterQueue(t *testing.T) {
 	_, err := c.Create(t.Context(), "/q/entries/entry-100-0000000000", tooLargeForALetter, ops.CreateOptions{Parents: true})
 	require.NoError(t, err, "Create")
 
-	err = q.Work(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 65"}}, queue.WorkOptions{Drain: true})
+	err = q.Work(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 65"}}, queue.WorkOptions{UntilEmpty: true})
 	assert.ErrorIs(t, err, ops.ErrTooLarge, "Work")
 	assert.Empty(t, clustertest.Children(t, c, "/q/taken"), "remaining claims")
 }

@@ -93,7 +93,7 @@ func TestStoppedWorkerRunsOrKeepsItsItem(t *testing.T) {
 		}})
 
 		c := dial(t, p.Addr)
-		err := openQueue(t, c, queue.Kazoo).Work(t.Context(), job, queue.WorkOptions{Drain: true, Stop: stop})
+		err := openQueue(t, c, queue.Kazoo).Work(t.Context(), job, queue.WorkOptions{UntilEmpty: true, Stop: stop})
 		require.NoError(t, err, "Work with a stop at request %d", stopAt)
 		require.NoError(t, c.Close(), "Close")
 

@@ -45,8 +45,10 @@ type WorkOptions struct {
 	Tries int           // maximum number of attempts per item; 0 means DefaultTries
 	Pause time.Duration // initial retry delay, doubled after each failure; 0 means DefaultPause
 	Limit time.Duration // per-command timeout; 0 means none
-	Drain bool          // return when the queue has no items left, with ErrDeadLetter if one has failed meanwhile
 	Halt  bool          // take no more items once the queue has a dead letter, and fail with recipes.ErrHalted
+
+	// UntilEmpty makes Work return when the queue has no items left, with ErrDeadLetter if one has failed meanwhile.
+	UntilEmpty bool
 
 	// Stop, when it is closed, makes Work take no more items and return when the running commands have ended.
 	Stop <-chan struct{}
@@ -81,7 +83,7 @@ type WorkOptions struct {
 //
 // The retries of an item rotate among the workers, and a worker backs off if its failed items succeed
 // elsewhere. If the command cannot start, or fails after the reader of its output has gone away, Work releases
-// the item and returns the error. With WorkOptions.Drain, Work returns [ErrDeadLetter] if the queue has a dead
+// the item and returns the error. With WorkOptions.UntilEmpty, Work returns [ErrDeadLetter] if the queue has a dead
 // letter that is newer than the call.
 //
 // All claims belong to one session, and no command outlives the session's lease. If the session is lost, Work
@@ -113,7 +115,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	if o.ID != "" {
 		q = q.withClientName(o.ID)
 	}
-	if o.Drain {
+	if o.UntilEmpty {
 		q = q.inBatch()
 	}
 
@@ -122,7 +124,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 		if err := q.runWorker(ctx, cmd, o); !errors.Is(err, job.ErrNoProcesses) {
 			return q.finishBatch(ctx, o.Stop, err)
 		}
-		if !job.AwaitProcesses(ctx, o.Stop, func(ctx context.Context) bool { return o.Drain && q.hasNoEntries(ctx) }) {
+		if !job.AwaitProcesses(ctx, o.Stop, func(ctx context.Context) bool { return o.UntilEmpty && q.hasNoEntries(ctx) }) {
 			return q.finishBatch(ctx, o.Stop, context.Cause(ctx))
 		}
 		if o.OnMessage != nil {

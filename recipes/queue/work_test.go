@@ -22,7 +22,7 @@ func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, want er
 		t.Skip("this platform cannot run commands")
 	}
 	log := newLog(t)
-	o.Drain, o.OnMessage = true, func(s string) { t.Log(s) }
+	o.UntilEmpty, o.OnMessage = true, func(s string) { t.Log(s) }
 	require.ErrorIs(t, q.Work(t.Context(), runner.Command{Argv: argv, Env: append(os.Environ(), "OUT="+log)}, o), want, "Work")
 	b := must.Get(os.ReadFile(log))(t)
 	return string(b)

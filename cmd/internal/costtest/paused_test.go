@@ -37,7 +37,7 @@ func awaitDrainWhilePaused(ctx context.Context, m member, c *ops.Conn) error {
 	if err != nil {
 		return err
 	}
-	return m.reactAfter(q.Work(ctx, anyCommand, queue.WorkOptions{Health: m.checkHost, Drain: true}))
+	return m.reactAfter(q.Work(ctx, anyCommand, queue.WorkOptions{Health: m.checkHost, UntilEmpty: true}))
 }
 
 func workInPoolOnceHealthy(ctx context.Context, m member, c *ops.Conn) error {

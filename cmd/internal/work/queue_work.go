@@ -66,7 +66,7 @@ Exit codes:
 
 	flags.addFlags(cmd)
 	cmd.Flags().IntVarP(&opts.Jobs, "jobs", "j", 1, "run up to `N` commands at once")
-	spec.UntilEmptyVar(cmd, &opts.Drain, "the queue is empty, with no delayed or in-progress items")
+	spec.UntilEmptyVar(cmd, &opts.UntilEmpty, "the queue is empty, with no delayed or in-progress items")
 	cmd.Flags().BoolVar(&opts.Halt, "halt", false, "take no more items once there is a dead letter")
 	cmd.Flags().IntVar(&opts.Tries, "tries", queue.DefaultTries, "give up on an item after `N` failures")
 	cmd.Flags().StringVar(&opts.ID, "id", "", "`ID`: the name shown to other clients (default HOST:PID)")
@@ -95,8 +95,8 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	opts.OnMessage = func(line string) { a.IO.Notice(a.IO.Addressed(line)) }
 	opts.OnWarning = func(line string) { a.IO.Warn(a.IO.Addressed(line)) }
 
-	sessions := a.Sessions.Keep(ctx, !opts.Drain)
-	sessions.FailAfterDataLoss = opts.Drain
+	sessions := a.Sessions.Keep(ctx, !opts.UntilEmpty)
+	sessions.FailAfterDataLoss = opts.UntilEmpty
 
 	idle := waitreason.IdleInQueue(flags.location(path))
 	defer idle.Report(a.IO.Err, a.IO.Quiet, &run, a.IO.Notice)()
@@ -113,7 +113,7 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	err = queue.Serve(ctx, dial, flags.location(path), run, opts)
 	result := hintIfPool(cmd, path, wrapQueueError(cmd, path, err), runPoolTasks)
 	hasFailed := err != nil && !errors.Is(err, queue.ErrDeadLetter)
-	if hasFailed || !opts.Drain || acceptCtx.Err() == nil {
+	if hasFailed || !opts.UntilEmpty || acceptCtx.Err() == nil {
 		return result
 	}
 

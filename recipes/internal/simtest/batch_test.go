@@ -114,14 +114,14 @@ func (k *batchWorker) work(ctx context.Context, c *ops.Conn, name string) error 
 
 	if b.isQueue {
 		return openQueue(b.w, c).Work(ctx, cmd, queue.WorkOptions{
-			Jobs:      k.slots,
-			Tries:     b.tries,
-			Drain:     k.untilEmpty,
-			Stop:      k.stop,
-			Health:    k.health,
-			Every:     k.every,
-			OnMessage: b.countMessage,
-			OnWarning: onWarning,
+			Jobs:       k.slots,
+			Tries:      b.tries,
+			UntilEmpty: k.untilEmpty,
+			Stop:       k.stop,
+			Health:     k.health,
+			Every:      k.every,
+			OnMessage:  b.countMessage,
+			OnWarning:  onWarning,
 		})
 	}
 	return pool.Work(ctx, c, "/q", pool.WorkerOptions{

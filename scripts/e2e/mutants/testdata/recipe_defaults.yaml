@@ -3,14 +3,14 @@
   old: 'letter.Czxid > zxid'
   new: 'letter.Czxid < 0'
   package: ./recipes/queue
-  test: TestDrainFailsOnlyForNewDeadLetter
+  test: TestUntilEmptyFailsOnlyForNewDeadLetter
 
 - promise: A batch remembers a dead letter after a session loss.
   file: recipes/queue/new_letters.go
   old: 'b.began.CompareAndSwap(0, zxid)'
   new: 'b.began.Store(zxid)'
   package: ./recipes/queue
-  test: TestDrainRemembersDeadLetterAfterSessionLoss
+  test: TestUntilEmptyRemembersDeadLetterAfterSessionLoss
 
 - promise: An old dead letter does not fail a batch.
   file: recipes/queue/new_letters.go
