@@ -17,13 +17,8 @@ import (
 // The sequence stops after an error, which is either the cause of ctx or an error from [Open] or
 // [Watcher.Next].
 func Changes(ctx context.Context, cfg ops.Config, opts Options) iter.Seq2[Event, error] {
-	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		cfg := cfg
-		cfg.Seen = seen
-		return ops.Dial(ctx, cfg)
-	}
 	return func(yield func(Event, error) bool) {
-		err := yieldChanges(ctx, dial, opts, yield)
+		err := yieldChanges(ctx, Dialer(cfg), opts, yield)
 		if err == nil {
 			return
 		}

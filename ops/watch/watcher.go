@@ -15,14 +15,17 @@ import (
 // so that only servers that have applied this zxid are used.
 //
 // Dial must open a new session for each call. The Watcher closes the Conn, so returning one that the program
-// also uses would release the program's locks. A typical Dial is:
-//
-//	func(ctx context.Context, seen int64) (*ops.Conn, error) {
-//		cfg := cfg
-//		cfg.Seen = seen
-//		return ops.Dial(ctx, cfg)
-//	}
+// also uses would release the program's locks. Most programs use [Dialer].
 type Dial func(ctx context.Context, seen int64) (*ops.Conn, error)
+
+// Dialer returns a [Dial] that opens each session with cfg.
+func Dialer(cfg ops.Config) Dial {
+	return func(ctx context.Context, seen int64) (*ops.Conn, error) {
+		cfg := cfg // the Dial may be called concurrently
+		cfg.Seen = seen
+		return ops.Dial(ctx, cfg)
+	}
+}
 
 // Options configure a Watcher.
 type Options struct {

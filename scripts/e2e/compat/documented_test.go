@@ -98,6 +98,7 @@ func _() {
 	const _ = watch.Created
 	const _ = watch.Deleted
 	const _ = watch.Denied
+	var _ func(cfg ops.Config) watch.Dial = watch.Dialer
 	var _ watch.Event
 	var _ *watch.Kind = &new(watch.Event).Kind
 	var _ *string = &new(watch.Event).Path
