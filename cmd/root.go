@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"io"
 	"math"
 	"os"
 
@@ -156,9 +157,11 @@ func Tree() *cobra.Command {
 	return newRoot(a)
 }
 
-// NewRoot builds the command tree for an invocation of a. Tests pass it to [cli.New] to run commands in their own
-// process.
-func NewRoot(a *cli.App) *cobra.Command { return newRoot(a) }
+// NewApp returns an App that runs zooctl's commands in the calling process, as tests do. The caller must close its
+// Shell.
+func NewApp(stdin io.Reader, stdout, stderr io.Writer, getenv func(string) string) *cli.App {
+	return cli.New(stdin, stdout, stderr, getenv, newRoot)
+}
 
 // Synopsis returns the usage line of cmd, which must come from [Tree].
 func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }

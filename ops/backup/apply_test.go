@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
@@ -79,12 +78,12 @@ func TestRestoringBackupRevertsAllChanges(t *testing.T) {
 
 	dir := filepath.Join(t.TempDir(), "f")
 	must.Get(backup.WriteFolder(t.Context(), dir, file, nil))(t)
-	f, err := folder.Open(dir)
+	f, err := backup.OpenFolder(dir, backup.FolderOptions{})
 	require.NoError(t, err)
 	defer f.Close()
 
 	for range 3 {
-		for _, tree := range []backup.Tree{file, backup.OpenFolder(f, "")} {
+		for _, tree := range []backup.Tree{file, f} {
 			mutate(t, c, rng, 1)
 			n, err := backup.Apply(t.Context(), c, tree, exact)
 			require.NoError(t, err, "Apply, seed %d", seed)
@@ -272,10 +271,10 @@ func TestImportFailsIfBackupIsEditedMidway(t *testing.T) {
 	}
 	edit("reviewed")
 
-	f, err := folder.Open(dir)
+	f, err := backup.OpenFolder(dir, backup.FolderOptions{Root: "/r"})
 	require.NoError(t, err)
 	defer f.Close()
-	plan, err := backup.NewPlan(t.Context(), c, backup.OpenFolder(f, "/r"), exact)
+	plan, err := backup.NewPlan(t.Context(), c, f, exact)
 	require.NoError(t, err)
 
 	edit("other")

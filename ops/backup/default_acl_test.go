@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/wire"
@@ -29,11 +28,11 @@ func TestApplyOfDirectoryReadsOnlyTheACLsThatNewZnodesInherit(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(parent, name), []byte("value"), 0o600))
 	}
 	aclsReadByApply := func() int {
-		f := must.Get(folder.Open(dir))(t)
+		f := must.Get(backup.OpenFolder(dir, backup.FolderOptions{Root: "/app"}))(t)
 		defer f.Close()
 
 		p.Counts()
-		must.Get(backup.Apply(t.Context(), c, backup.OpenFolder(f, "/app"), backup.ImportOptions{}))(t)
+		must.Get(backup.Apply(t.Context(), c, f, backup.ImportOptions{}))(t)
 		return p.Counts()[wire.OpGetACL]
 	}
 

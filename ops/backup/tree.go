@@ -116,7 +116,7 @@ func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
 	}
 }
 
-// Folder is a [Tree] backed by an export directory; see package folder.
+// Folder is a [Tree] backed by an export directory.
 type Folder struct {
 	Explain Explain
 
@@ -124,17 +124,39 @@ type Folder struct {
 	root string
 }
 
-// OpenFolder returns the tree in an export directory. The caller remains responsible for closing f. If the
-// directory does not record its znode path, for example because it was written by hand, the tree is rooted at
-// root. An empty root defaults to f.Origin().
-func OpenFolder(f *folder.Folder, root string) *Folder {
-	if f.Path() != "" {
-		root = f.Path()
-	}
-	return &Folder{dir: f, root: cmp.Or(root, f.Origin())}
+// FolderOptions configure [OpenFolder].
+type FolderOptions struct {
+	// Root is the znode path of a directory that does not record its own, for example because it was written by hand.
+	// For a subdirectory of an export, it defaults to the path that the subdirectory was exported from.
+	Root string
+	// DefaultRoot is the znode path if there is no other.
+	DefaultRoot string
+	// MaxValue is the maximum file size in bytes. Zero means [ops.MaxRequest].
+	MaxValue int
+
+	// OnDotfile, if set, is called for each skipped dotfile that may have been intended as a znode.
+	OnDotfile func(file string)
+	// OnEditorBackup, if set, is called for each file that is read as a znode but looks like an editor's backup.
+	OnEditorBackup func(file string)
 }
 
-// Root returns the recorded znode path, or else the root chosen by [OpenFolder].
+// OpenFolder returns the tree in an export directory, such as one from [WriteFolder]. The caller must close it.
+func OpenFolder(dir string, opts FolderOptions) (*Folder, error) {
+	f, err := folder.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+
+	f.MaxValue = opts.MaxValue
+	f.Ignored = opts.OnDotfile
+	f.Leftover = opts.OnEditorBackup
+	return &Folder{dir: f, root: cmp.Or(f.Path(), opts.Root, f.Origin(), opts.DefaultRoot)}, nil
+}
+
+// Close closes the directory.
+func (f *Folder) Close() { f.dir.Close() }
+
+// Root returns the recorded znode path, or else the one from [FolderOptions].
 func (f *Folder) Root() string { return f.root }
 
 // Nodes yields the znodes in name order. It yields an [Error] for a file that cannot represent a znode.

@@ -22,7 +22,7 @@ func InProcessEnv(home string) map[string]string {
 
 // NewApp returns an App that runs commands in the test process, without input. The caller must close its Shell.
 func NewApp(env map[string]string, stdout, stderr io.Writer) *cli.App {
-	return cli.New(cli.NoInput, stdout, stderr, func(name string) string { return env[name] }, cmd.NewRoot)
+	return cmd.NewApp(cli.NoInput, stdout, stderr, func(name string) string { return env[name] })
 }
 
 // RunInProcess runs a command line in the test process, and returns its exit code and combined output.

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 
-	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
@@ -32,7 +31,11 @@ func TestWaitTimeoutReportsUnreachableServers(t *testing.T) {
 		}}
 
 		w.Flag(cutOff)
-		root := cmd.NewRoot(a)
+		root := &cobra.Command{
+			Use: "zooctl", SilenceErrors: true, SilenceUsage: true,
+			PersistentPreRunE: func(c *cobra.Command, _ []string) error { return a.Begin(c) },
+		}
+		a.GlobalFlags(root.PersistentFlags())
 		root.AddCommand(cutOff)
 		return root
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd"
-	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
@@ -49,7 +48,7 @@ func (w *hookedWriter) Write(line []byte) (int, error) {
 func runWithOutputHook(ctx context.Context, t *testing.T, onWrite func(line string), words ...string) string {
 	env := cmdtest.InProcessEnv(t.TempDir())
 	out := &hookedWriter{onWrite: onWrite}
-	a := cli.New(strings.NewReader(""), out, out, func(name string) string { return env[name] }, cmd.NewRoot)
+	a := cmd.NewApp(strings.NewReader(""), out, out, func(name string) string { return env[name] })
 	a.Run(ctx, words)
 	a.Shell.Close()
 	return string(out.text)

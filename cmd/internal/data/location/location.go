@@ -133,24 +133,24 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 	}
 
 	if isDirectory(name) {
-		f, err := folder.Open(name)
+		t, err := backup.OpenFolder(name, backup.FolderOptions{
+			Root: root, DefaultRoot: fallback, MaxValue: maxValue,
+			OnDotfile:      e.oncePerFileNotifier(name, `is skipped: dotfiles are not imported; to include the file, rename it so that it begins with "%2E" instead of the dot`),
+			OnEditorBackup: e.oncePerFileNotifier(name, "looks like an editor's backup, but is treated as a znode: delete the file if that is not intended"),
+		})
 		if err != nil {
 			return nil, nil, explain(err)
 		}
 
 		// The root becomes part of every path, so the directory would be blamed for a mistake in the argument.
-		root = cmp.Or(root, f.Origin(), fallback)
+		root = cmp.Or(root, t.Root())
 		if err := ops.CheckPath(root); err != nil && root != "" {
-			f.Close()
+			t.Close()
 			return nil, nil, e.Fail(root, err, "")
 		}
 
-		f.MaxValue = maxValue
-		f.Ignored = e.oncePerFileNotifier(name, `is skipped: dotfiles are not imported; to include the file, rename it so that it begins with "%2E" instead of the dot`)
-		f.Leftover = e.oncePerFileNotifier(name, "looks like an editor's backup, but is treated as a znode: delete the file if that is not intended")
-		t := backup.OpenFolder(f, root)
 		t.Explain = explain
-		return t, f.Close, nil
+		return t, t.Close, nil
 	}
 
 	file, isStream, err := e.openSeekable(ctx, name, maxValue)

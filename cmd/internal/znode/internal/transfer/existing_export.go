@@ -31,12 +31,9 @@ func openExistingExport(name string) (tree backup.Tree, closeTree func()) {
 	switch {
 	case err != nil:
 	case info.IsDir():
-		f, err := folder.Open(name)
-		if err != nil {
-			break
+		if dir, err := backup.OpenFolder(name, backup.FolderOptions{MaxValue: math.MaxInt32}); err == nil {
+			return dir, dir.Close
 		}
-		f.MaxValue = math.MaxInt32
-		return backup.OpenFolder(f, ""), f.Close
 	case info.Mode().IsRegular():
 		f, err := os.Open(name)
 		if err != nil {
