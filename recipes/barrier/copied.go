@@ -21,7 +21,7 @@ func (m *Meeting) rewind(ctx context.Context, c *ops.Conn, n int, parent ops.Sta
 
 	first := nextSequence(parent)
 	if len(waiting) > 0 {
-		first = min(first, waiting[0].order)
+		first = min(first, waiting[0].Order)
 	}
 
 	if _, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(n, first-1), parent.Version); isConflict(err) {

@@ -161,9 +161,9 @@ func (m *Member) isReadyInUse(ctx context.Context, children []string) (bool, err
 // create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to
 // retry.
 func (m *Member) create(ctx context.Context) error {
-	name := newGUID(m.n, m.id)
+	name := recipelayout.NewBarrierGUID(m.n, m.id)
 	for isHaltingName(name) { // the prefix is reserved for halting members
-		name = newGUID(m.n, m.id)
+		name = recipelayout.NewBarrierGUID(m.n, m.id)
 	}
 	if m.isHalting() {
 		name = supervisorPrefix + name[len(supervisorPrefix):]
@@ -281,7 +281,7 @@ func (m *Member) leave(ctx context.Context) error {
 
 		_, stat, change, err := m.conn.GetW(ctx, ops.Join(m.path, next))
 		// Skip a member that has left, or that belongs to the next round.
-		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.barrierSize() != 0) {
+		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && !recipelayout.Arrival{Name: next}.IsForeign()) {
 			round = slices.DeleteFunc(round, func(name string) bool { return name == next })
 			return false, nil, nil
 		}

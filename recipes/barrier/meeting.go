@@ -224,7 +224,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		if err != nil {
 			return false, err
 		}
-		if len(countable(waiting, n)) > 0 {
+		if len(recipelayout.CountableArrivals(waiting, n)) > 0 {
 			return false, errSizeMismatch(m.path, n, m.n)
 		}
 	}
@@ -232,7 +232,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	// Reuse the GUID if an earlier request in this session got no reply. That request may still be applied and must not
 	// count twice.
 	if m.unackedSession != current {
-		m.guid = newGUID(m.n, m.ID)
+		m.guid = recipelayout.NewBarrierGUID(m.n, m.ID)
 	}
 	m.node = ""
 	m.sequence = -1
@@ -256,7 +256,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		if now := found[0].Stat; now.Czxid != parent.Czxid || now.Version != parent.Version {
 			return false, nil
 		}
-		return m.openIfComplete(ctx, recipe, arrivalsAfter(found[0].Children, last), last, parent.Version)
+		return m.openIfComplete(ctx, recipe, recipelayout.MeetingWaiters(found[0].Children, last), last, parent.Version)
 	case errors.Is(err, ops.ErrOutcomeUnknown):
 		m.unackedSession = current
 	case errors.Is(err, ops.ErrNoNode):
@@ -303,7 +303,7 @@ func (m *Meeting) tryOpen(ctx context.Context, c *ops.Recipe, n int, last int64,
 		return false, nil, err
 	}
 
-	switch round := countable(waiting, n); {
+	switch round := recipelayout.CountableArrivals(waiting, n); {
 	case n != m.n && len(round) > 0:
 		return false, nil, errSizeMismatch(m.path, n, m.n)
 	case n != m.n: // no process is waiting with the stored barrier size, so replace it
@@ -321,8 +321,8 @@ func (m *Meeting) tryOpen(ctx context.Context, c *ops.Recipe, n int, last int64,
 
 // openIfComplete opens a round if enough processes are waiting, unless the parent has changed or one of the
 // processes has left. It reports whether it admitted this process.
-func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []arrival, last int64, version int32) (admitted bool, err error) {
-	round := countable(waiting, m.n)
+func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []recipelayout.Arrival, last int64, version int32) (admitted bool, err error) {
+	round := recipelayout.CountableArrivals(waiting, m.n)
 	if len(round) < m.n {
 		return false, nil
 	}
@@ -330,13 +330,13 @@ func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []a
 	if err = m.admitRound(ctx, c, waiting, round, last, version); isConflict(err) {
 		return false, nil
 	}
-	return err == nil && slices.ContainsFunc(round, func(a arrival) bool { return a.name == ops.Base(m.node) }), err
+	return err == nil && slices.ContainsFunc(round, func(a recipelayout.Arrival) bool { return a.Name == ops.Base(m.node) }), err
 }
 
 // admitRound commits the transaction that admits the processes in round. It stores the new last admitted
 // sequence number and records any skipped numbers.
-func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round []arrival, last int64, version int32) error {
-	txn := append(admitOps(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
+func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round []recipelayout.Arrival, last int64, version int32) error {
+	txn := append(admitOps(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].Order), version))
 	if gaps := skippedByRound(round, last); len(gaps) > 0 {
 		record, err := m.recordGapsOp(ctx, c.Conn, gaps)
 		if err == nil {
@@ -411,17 +411,10 @@ func parseState(path string, data []byte) (n int, last int64, err error) {
 
 // readWaiters returns the waiting processes in arrival order. last is the highest sequence number that has
 // already been admitted.
-func (m *Meeting) readWaiters(ctx context.Context, c *ops.Conn, last int64) ([]arrival, error) {
+func (m *Meeting) readWaiters(ctx context.Context, c *ops.Conn, last int64) ([]recipelayout.Arrival, error) {
 	names, _, err := c.Children(ctx, m.path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil, nil
 	}
-	return arrivalsAfter(names, last), err
-}
-
-func arrivalsAfter(names []string, last int64) (all []arrival) {
-	for _, a := range recipelayout.MeetingWaiters(names, last) {
-		all = append(all, arrival{a.Name, a.Sequence})
-	}
-	return all
+	return recipelayout.MeetingWaiters(names, last), err
 }

@@ -30,12 +30,12 @@ const maxGaps = 500
 
 // skippedByRound returns the sequence numbers that round skips. last is the highest sequence number that
 // was admitted before this round.
-func skippedByRound(round []arrival, last int64) (gaps []gap) {
+func skippedByRound(round []recipelayout.Arrival, last int64) (gaps []gap) {
 	for _, a := range round {
-		if a.order > last+1 {
-			gaps = append(gaps, gap{last + 1, a.order - 1})
+		if a.Order > last+1 {
+			gaps = append(gaps, gap{last + 1, a.Order - 1})
 		}
-		last = a.order
+		last = a.Order
 	}
 	return gaps
 }

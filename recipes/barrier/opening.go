@@ -124,19 +124,19 @@ func (m *Member) tryOpen(ctx context.Context, change <-chan ops.Event) (<-chan o
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(all, func(a arrival) bool { return a.barrierSize() != 0 }); i >= 0 && !all[i].acceptsSize(m.n) {
-		return nil, errSizeMismatch(m.path, all[i].barrierSize(), m.n)
+	if n := recipelayout.DoubleBarrierSize(all); n != 0 && n != m.n {
+		return nil, errSizeMismatch(m.path, n, m.n)
 	}
 
-	round := countable(all, m.n)
+	round := recipelayout.CountableArrivals(all, m.n)
 	if len(round) < m.n {
 		return change, nil
 	}
 
 	var ready []byte
-	if !slices.ContainsFunc(round, arrival.isForeign) {
+	if !slices.ContainsFunc(round, recipelayout.Arrival.IsForeign) {
 		round = round[:m.n]
-		ready = formatReady(formatHaltingCount(round), round[m.n-1].order)
+		ready = formatReady(formatHaltingCount(round), round[m.n-1].Order)
 	}
 	txn := append(admitOps(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
 
@@ -154,7 +154,7 @@ func (m *Member) tryOpen(ctx context.Context, change <-chan ops.Event) (<-chan o
 
 // arrivals returns the members in order of arrival. If the order cannot matter, it skips reading their stats
 // and returns them sorted by name.
-func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
+func (m *Member) arrivals(ctx context.Context) ([]recipelayout.Arrival, error) {
 	names, parent, err := m.conn.Children(ctx, m.path)
 	if err != nil {
 		return nil, err
@@ -163,23 +163,24 @@ func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
 		return nil, err
 	}
 
-	var all []arrival
+	var all []recipelayout.Arrival
 	var nodes []string
 	for _, name := range names {
-		all, nodes = append(all, arrival{name, parent.Pzxid}), append(nodes, ops.Join(m.path, name))
+		all = append(all, recipelayout.Arrival{Name: name, Order: parent.Pzxid})
+		nodes = append(nodes, ops.Join(m.path, name))
 	}
-	if len(all) <= m.n && len(countable(all, m.n)) == len(all) {
+	if len(all) <= m.n && len(recipelayout.CountableArrivals(all, m.n)) == len(all) {
 		return all, nil
 	}
 
 	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Stat: true})
 	for i, f := range found {
-		all[i].order = f.Stat.Czxid
+		all[i].Order = f.Stat.Czxid
 	}
 
 	// Drop the members that left after the listing.
-	all = slices.DeleteFunc(all, func(a arrival) bool { return a.order == 0 })
-	slices.SortFunc(all, byOrder)
+	all = slices.DeleteFunc(all, func(a recipelayout.Arrival) bool { return a.Order == 0 })
+	recipelayout.SortArrivals(all)
 	return all, err
 }
 

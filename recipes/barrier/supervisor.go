@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -40,8 +41,8 @@ func isHaltingName(name string) bool { return strings.HasPrefix(name, supervisor
 const haltingCountPrefix = "halting members: "
 
 // formatHaltingCount returns the first line of a new ready znode, which is empty if no member halts.
-func formatHaltingCount(round []arrival) string {
-	halting := slices.DeleteFunc(slices.Clone(round), func(a arrival) bool { return !isHaltingName(a.name) })
+func formatHaltingCount(round []recipelayout.Arrival) string {
+	halting := slices.DeleteFunc(slices.Clone(round), func(a recipelayout.Arrival) bool { return !isHaltingName(a.Name) })
 	if len(halting) == 0 {
 		return ""
 	}

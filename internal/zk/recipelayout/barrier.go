@@ -1,10 +1,8 @@
 package recipelayout
 
 import (
-	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -81,12 +79,6 @@ func ParseMeeting(data []byte) (n int, last int64, ok bool) {
 	return n, last, ok && err == nil && last >= -1
 }
 
-// Arrival is the znode of a process at a meeting.
-type Arrival struct {
-	Name     string
-	Sequence int64
-}
-
 // MeetingWaiters returns the processes among a meeting's children that have not passed yet, in arrival order. last is
 // the result of [ParseMeeting]. The highest sequence number does not count, because the servers may repeat it.
 func MeetingWaiters(children []string, last int64) (waiters []Arrival) {
@@ -95,7 +87,7 @@ func MeetingWaiters(children []string, last int64) (waiters []Arrival) {
 			waiters = append(waiters, Arrival{name, n})
 		}
 	}
-	slices.SortFunc(waiters, func(a, b Arrival) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	SortArrivals(waiters)
 	return waiters
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -56,5 +57,26 @@ func TestStatusFollowsTheRulesOfTheRecipes(t *testing.T) {
 		root := fmt.Sprint("/", i)
 		createZnodes(t, c, root, test.znodes)
 		assert.Contains(t, summarize(t, root, collect(t, c, root, 0).Jobs), test.want, test.name)
+	}
+}
+
+func TestStatusCountsTheProcessesThatABarrierCounts(t *testing.T) {
+	t.Parallel()
+	c := connect(t)
+
+	// A1 and A2 are two runs of one process, and C1 expects another size.
+	names := strings.NewReplacer(
+		"A1", recipelayout.NewBarrierGUID(3, "a"), "A2", recipelayout.NewBarrierGUID(3, "a"),
+		"B1", recipelayout.NewBarrierGUID(3, "b"), "C1", recipelayout.NewBarrierGUID(4, "c"))
+
+	for i, test := range []struct{ name, znodes, want string }{
+		{"a restarted process", "~b/A1=old ~b/B1=b ~b/A2=new", "members:[b new] waiters:2"},
+		{"another size", "~b/A1=a ~b/C1=c", "members:[a] waiters:1"},
+		{"another library", "~b/U1=java ~b/A1=a ~b/U2=python", "members:[java a python] waiters:3"},
+		{"a restarted process at a counting barrier", "b=3␣0 ~b/A1-#1=old ~b/A2-#2=new", "members:[new] waiters:1"},
+	} {
+		root := fmt.Sprint("/", i)
+		createZnodes(t, c, root, names.Replace(test.znodes))
+		assert.Contains(t, summarize(t, root, collect(t, c, root, 0).Jobs), "b barrier waiting "+test.want, test.name)
 	}
 }

@@ -24,7 +24,8 @@ func (r *reader) readBarrier(path string) *Recipe {
 	top, ok := r.readZnode(path, ops.Want{Data: true, Children: true})
 	recipe := &Recipe{Kind: recipelayout.Barrier, State: Waiting}
 	names := filterNames(top.Children, recipelayout.IsUUID)
-	if needed, last, isCounting := recipelayout.ParseMeeting(top.Data); isCounting {
+	needed, last, isCounting := recipelayout.ParseMeeting(top.Data)
+	if isCounting {
 		recipe.Needed = KnownMetric(needed)
 		names = nil
 		for _, waiter := range recipelayout.MeetingWaiters(top.Children, last) {
@@ -37,6 +38,8 @@ func (r *reader) readBarrier(path string) *Recipe {
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
+
+	members = countedMembers(members, needed, isCounting)
 	recipe.Members = knownIf(clientsByAge(members, barrierMemberName), ok)
 
 	if slices.Contains(top.Children, recipelayout.BarrierReady) {
@@ -49,6 +52,27 @@ func (r *reader) readBarrier(path string) *Recipe {
 	recipe.Waiters = knownIf(len(members), ok)
 	recipe.Oldest = knownTimeIf(oldestCreationTime(members), ok)
 	return recipe
+}
+
+// countedMembers returns the members that count towards a round. n is the size of a counting barrier. A double
+// barrier does not store its size.
+func countedMembers(members []znode, n int, isCounting bool) (counted []znode) {
+	var arrivals []recipelayout.Arrival
+	byName := make(map[string]znode)
+	for _, z := range members {
+		arrivals = append(arrivals, recipelayout.Arrival{Name: z.name, Order: z.Stat.Czxid})
+		byName[z.name] = z
+	}
+
+	recipelayout.SortArrivals(arrivals)
+	if !isCounting {
+		n = recipelayout.DoubleBarrierSize(arrivals)
+	}
+
+	for _, a := range recipelayout.CountableArrivals(arrivals, n) {
+		counted = append(counted, byName[a.Name])
+	}
+	return counted
 }
 
 func barrierMemberName(z znode) string {
