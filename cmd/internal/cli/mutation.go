@@ -103,6 +103,7 @@ func (m *Mutations) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	}
 	if m.shell.isDemo(t.String()) && t.Context == "" {
 		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user
+		g.Attended = true            // so that undo also works in a piped example
 	}
 	if dir := m.recordsDir(); dir != "" {
 		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: servers}

@@ -33,10 +33,10 @@ func newDemo(a *cli.App) *cobra.Command {
 		Short: "Open a shell on a temporary ensemble",
 		Long: `Try zooctl in a shell on a temporary ensemble, without installing or configuring a server.
 
-On a terminal, the ensemble starts with sample data below /shop: a configuration, a group, a held
-lock and a queue. To connect from another terminal, pass --cluster demo. If you pipe commands to
-stdin, they run on an empty tree and stop at the first failure. The demo removes all its processes
-and files when it exits, even after a signal.`,
+The ensemble starts with sample data below /shop: a configuration, a group, a held lock and a queue.
+If the demo runs on a terminal, other terminals can connect with --cluster demo. If you pipe commands
+to stdin, they stop at the first failure. The demo removes all its processes and files when it exits,
+even after a signal.`,
 		Example: `  zooctl demo
   zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
@@ -72,13 +72,12 @@ func (f *demoFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return cli.UsageErrorf(cmd, "--empty and --seed cannot be used together")
 	}
 
-	typed := a.IO.CanPrompt && a.IO.Terminal
 	source, err := locationflags.OpenSeed(cmd.Context(), a, cmd, &f.cluster)
 	if err != nil {
 		return err
 	}
 
-	cluster, status, connectFlag, err := startDemo(cmd.Context(), f.cluster, typed)
+	cluster, status, connectFlag, err := startDemo(cmd.Context(), f.cluster, a.IO.CanPrompt && a.IO.Terminal)
 	source.Close()
 	if err != nil {
 		return cli.ClusterError(cmd.Context(), cmd, "", err)
@@ -86,7 +85,7 @@ func (f *demoFlags) run(a *cli.App, cmd *cobra.Command) error {
 
 	a.Shell.Demo = cluster
 	a.Sessions.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
-	code := runDemo(cmd.Context(), a, status, connectFlag, typed && !f.empty && !locationflags.HasSeed(cmd))
+	code := runDemo(cmd.Context(), a, status, connectFlag, !f.empty && !locationflags.HasSeed(cmd))
 	a.Shell.Close()
 	a.Shell.Demo = nil
 

@@ -83,6 +83,28 @@ func TestDemoHasSampleDataAndLeavesNoStateFiles(t *testing.T) {
 	assert.Empty(t, must.Get(filepath.Glob(w.Home+"/.local/state/zooctl/*/*"))(t), "state files after the demo")
 }
 
+func TestFirstExampleInReadmeCanBePipedIntoDemo(t *testing.T) {
+	t.Parallel()
+	var commands strings.Builder
+	for line := range strings.Lines(string(must.Get(os.ReadFile("../../../README.md"))(t))) {
+		if command, ok := strings.CutPrefix(line, "demo /> "); ok {
+			commands.WriteString(command)
+		}
+	}
+	require.Contains(t, commands.String(), "/shop", "commands in the README")
+
+	var stderr strings.Builder
+	cmd := cmdtest.Command(t.TempDir(), "demo")
+	cmd.Stdin = strings.NewReader(commands.String())
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	require.NoError(t, err, "stderr of the demo:\n%s", &stderr)
+
+	assert.Contains(t, string(out), "config\nlock\norders\nweb\n3\n", "output of ls and get")
+	assert.Contains(t, string(out)+stderr.String(), "undone: rm /shop/config", "output of undo")
+	assert.NotContains(t, stderr.String(), "ready after", "a piped demo must print no greeting")
+}
+
 func TestFirstSuggestionOfDemoSummarizesTheSampleData(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "demo", "-n", "1")
