@@ -23,15 +23,6 @@ func Properties(text string) ([]Property, error) {
 	return all, convertError(err)
 }
 
-// Users returns the user names and passwords from one section of a JAAS configuration. They are the
-// user_NAME="PASSWORD" options of its DigestLoginModule or of Kafka's PlainLoginModule. Users returns none if
-// the section is missing. Any other login module in the section is an error, because only passwords are
-// supported.
-func Users(text, section string) (map[string]string, error) {
-	users, err := javaconf.Users(text, section, nil)
-	return users, convertError(err)
-}
-
 // convertError turns an error of package javaconf into an [*Error].
 func convertError(err error) error {
 	if bad, ok := errors.AsType[*javaconf.Error](err); ok {
