@@ -9,7 +9,7 @@ import (
 	"io"
 	"slices"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
@@ -65,6 +65,9 @@ func (r *record) fromYAML(n *yaml.Node) error {
 	}
 
 	err := n.Decode(r)
+	if first, ok := errors.AsType[*yaml.LoadError](err); ok {
+		err = fmt.Errorf("line %d: %s", first.Mark.Line, first.Message) // omits the library's internal stage
+	}
 	if err != nil {
 		return &fieldError{cmp.Or(findWrongType(n), err)}
 	}
@@ -79,7 +82,7 @@ var yamlTypes = map[string]string{"!!int": "number", "!!float": "number", "!!boo
 func findWrongType(n *yaml.Node) error {
 	for pair := range slices.Chunk(n.Content, 2) {
 		field := yaml.Node{Kind: yaml.MappingNode, Content: pair}
-		_, isWrong := errors.AsType[*yaml.TypeError](field.Decode(new(record)))
+		_, isWrong := errors.AsType[*yaml.LoadErrors](field.Decode(new(record)))
 		if !isWrong {
 			continue
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
