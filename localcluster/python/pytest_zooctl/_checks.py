@@ -1,7 +1,5 @@
 """The checks that follow each phase of a test, under both pytest and unittest."""
 
-from __future__ import annotations
-
 import functools
 import inspect
 from collections.abc import Callable
@@ -30,7 +28,7 @@ class Checks:
     def finish(self) -> list[str]:
         """Undo all faults, and return a message for each rule that never fired."""
         scopes = [scope for scope in (*shared_scopes, self.own_scope) if scope]
-        unfired = [message for scope in scopes for message in scope.finish_test()]
+        unfired = [*scope.finish_test() for scope in scopes]
         if not self.failed:  # keep teardown traffic from displacing the trace of the failure
             self.report = "\n\n".join(scope.report for scope in scopes)
         return unfired

@@ -1,7 +1,5 @@
 """A client for the JSON Lines protocol of ``zooctl cluster control``."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import os
@@ -16,7 +14,7 @@ PROTOCOL = 1
 TEST_FAILED = 1  # this error code is raised as an AssertionError
 USAGE = 64
 
-Reply = dict[str, Any]
+type Reply = dict[str, Any]
 
 
 class ZooctlError(Exception):

@@ -1,7 +1,5 @@
 """Ensemble options, and their defaults for a whole test run."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,9 +1,6 @@
 """Ensembles, and the scopes through which tests use them."""
 
-from __future__ import annotations
-
-import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Generator, Mapping
 from contextlib import closing, contextmanager
 
 from pytest_zooctl import _options
@@ -55,7 +52,7 @@ shared_scopes: list[Scope] = []
 
 
 @contextmanager
-def shared_zookeeper(**options: object) -> Iterator[ZooKeeper]:
+def shared_zookeeper(**options: object) -> Generator[ZooKeeper]:
     """Run an ensemble that several tests share, for example in a class, module or session fixture.
 
     The options are those of the ``zookeeper`` marker, but there is no chroot by default. Znodes and
@@ -80,7 +77,4 @@ def shared_zookeeper(**options: object) -> Iterator[ZooKeeper]:
 
 
 def attach_report(error: BaseException, report: str) -> None:
-    if hasattr(error, "add_note"):  # Python 3.11 and later
-        error.add_note(f"zookeeper:\n{report}")
-    else:
-        print(f"zookeeper:\n{report}", file=sys.stderr)
+    error.add_note(f"zookeeper:\n{report}")

@@ -1,9 +1,7 @@
 """Support for unittest.TestCase."""
 
-from __future__ import annotations
-
 import unittest
-from collections.abc import Iterator
+from collections.abc import Generator
 from contextlib import contextmanager
 
 from pytest_zooctl._checks import Checks
@@ -29,7 +27,7 @@ class ZooKeeperTestCase(unittest.TestCase):
 
 
 @contextmanager
-def instrument(case: unittest.TestCase, checks: Checks) -> Iterator[None]:
+def instrument(case: unittest.TestCase, checks: Checks) -> Generator[None]:
     """Run the checks right after the test method, and after a setup or teardown method that fails."""
     patches: dict[str, object] = {_INSTRUMENTED: True}
     for name in ("setUp", "asyncSetUp", case._testMethodName, "asyncTearDown", "tearDown"):

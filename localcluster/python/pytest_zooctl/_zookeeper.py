@@ -1,14 +1,12 @@
 """The objects that tests use to connect and to inject faults."""
 
-from __future__ import annotations
-
-from typing import Any, Union
+from typing import Any, Self
 
 from pytest_zooctl._control import Control, Reply, executable
 
 __tracebackhide__ = True
 
-Servers = Union[int, str, list[int]]
+type Servers = int | str | list[int]
 
 
 class Fault:
@@ -25,7 +23,7 @@ class Fault:
         """Remove the rule. Fail the test if it never fired."""
         self._control.call("remove", fault=self._number)
 
-    def __enter__(self) -> Fault:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, error_type: object, *_: object) -> None:
@@ -100,7 +98,7 @@ class ZooKeeper:
         return list(self._call("trace")["records"])
 
     def _change(self, op: str, servers: tuple[Servers, ...]) -> list[int]:
-        names = [name for given in servers for name in (given if isinstance(given, list) else [given])]
+        names = [*(given if isinstance(given, list) else [given]) for given in servers]
         return list(self._call(op, servers=names if servers else ["all"])["servers"])
 
     def _disturb(self, op: str, session: int | str | None, path: str | None) -> list[int]:

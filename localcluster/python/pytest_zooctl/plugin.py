@@ -1,7 +1,5 @@
 """The ``zookeeper`` fixture, and the hooks that check fault rules after each test."""
 
-from __future__ import annotations
-
 import unittest
 from collections.abc import Generator, Iterator, Mapping
 from contextlib import ExitStack
@@ -99,7 +97,7 @@ def _is_overridden(request: pytest.FixtureRequest) -> bool:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None]:
     """Begin the test in the shared scopes. If a fixture fails, undo the faults and show the trace."""
     checks = item.stash[_CHECKS] = Checks(attach_reports=False)
     checks.begin()
@@ -111,7 +109,7 @@ def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
+def pytest_runtest_call(item: pytest.Item) -> Generator[None]:
     """Check the rules as part of the test. A failure during teardown would leave it marked as passed."""
     checks = _checks(item)
     checks.body_started = True
@@ -125,7 +123,7 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_teardown(item: pytest.Item) -> Generator[None, None, None]:
+def pytest_runtest_teardown(item: pytest.Item) -> Generator[None]:
     """Keep the rules and faults that teardown code added to a shared scope away from the next test."""
     checks = Checks(attach_reports=False)
     try:
