@@ -8,12 +8,12 @@ import org.apache.zookeeper.ZooKeeper;
 class LostReply {
   public static void main(String[] args) throws Exception {
     try (var zk = TestZooKeeper.create();
-        var client = new ZooKeeper(zk.connectString(), 30_000, event -> {});
-        var direct = new ZooKeeper(zk.directString(), 30_000, event -> {})) {
+        var client = new ZooKeeper(zk.connectString(), 30_000, _ -> {});
+        var direct = new ZooKeeper(zk.directString(), 30_000, _ -> {})) {
       zk.fault("lose-reply create /job once");
       try {
         client.create("/job", "report".getBytes(), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-      } catch (KeeperException.ConnectionLossException lost) {
+      } catch (KeeperException.ConnectionLossException _) {
         System.out.println(TestZooKeeper.class.getPackage().getImplementationVersion() + " " + new String(direct.getData("/job", false, null)));
       }
     }

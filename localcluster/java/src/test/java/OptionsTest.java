@@ -47,7 +47,7 @@ class OptionsTest {
   @Test
   void noArgumentMeansAllServers(TestZooKeeper zk) {
     assertEquals(List.of(1), zk.kill());
-    assertEquals(List.of(1), zk.startAll());
+    assertEquals(List.of(1), zk.start());
     zk.kill(1);
     assertEquals(List.of(1), zk.start());
   }

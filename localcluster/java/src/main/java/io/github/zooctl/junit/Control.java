@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -39,15 +38,13 @@ final class Control {
       process = new ProcessBuilder(executable, "cluster", "control").redirectError(ProcessBuilder.Redirect.INHERIT).start();
       ensemble = send("up", up); // the servers start while this JVM loads the classes below
       prepareScope();
-      var replies = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
+      var replies = process.inputReader(UTF_8);
       var hello = replies.readLine();
       if (hello == null || !hello.startsWith("{") || !PROTOCOL.equals(Json.read(hello).get("protocol"))) {
         close();
         throw new IOException("it does not speak version " + PROTOCOL + " of 'cluster control'");
       }
-      var reader = new Thread(() -> read(replies), "zooctl");
-      reader.setDaemon(true);
-      reader.start();
+      Thread.ofPlatform().name("zooctl").daemon().start(() -> read(replies));
     } catch (IOException e) {
       throw new ZooctlException("cannot run zooctl: " + e + "; set ZOOCTL_BIN to its path", 126);
     }
@@ -89,9 +86,9 @@ final class Control {
     try {
       if (ended) throw new IOException();
       reply = CLEAN_UP.contains(op) ? future.join() : future.get(); // join ignores interrupts, so cleanup always completes
-    } catch (IOException | ExecutionException | CompletionException e) {
+    } catch (IOException | ExecutionException | CompletionException _) {
       throw new ZooctlException(op + ": zooctl has ended", 69);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new ZooctlException(op + ": interrupted", 130);
     }
@@ -107,7 +104,7 @@ final class Control {
   void close() {
     try {
       process.getOutputStream().close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       process.destroy();
     }
     process.onExit().join();

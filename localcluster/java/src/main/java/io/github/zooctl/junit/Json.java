@@ -14,13 +14,13 @@ final class Json {
   private Json(String text) { this.text = text; }
 
   static String write(Object value) {
-    if (value instanceof Map) {
+    if (value instanceof Map<?, ?> fields) {
       var object = new StringJoiner(",", "{", "}");
-      for (var field : ((Map<?, ?>) value).entrySet()) object.add(write(field.getKey()) + ":" + write(field.getValue()));
+      for (var field : fields.entrySet()) object.add(write(field.getKey()) + ":" + write(field.getValue()));
       return object.toString();
-    } else if (value instanceof List) {
+    } else if (value instanceof List<?> items) {
       var list = new StringJoiner(",", "[", "]");
-      for (var item : (List<?>) value) list.add(write(item));
+      for (var item : items) list.add(write(item));
       return list.toString();
     } else if (value instanceof Number || value instanceof Boolean) {
       return value.toString();

@@ -35,17 +35,16 @@ final class Options {
   }
 
   private static Object parse(String name, String text, String source) {
-    switch (name) {
-      case "size":
-        if (text.matches("[0-9]{1,9}")) return Integer.valueOf(text);
-        throw new ZooctlException(source + " must be a positive integer, got \"" + text + "\"", Control.USAGE);
-      case "chroot":
-      case "fsync":
-        if (text.matches("(?i)true|1|false|0")) return text.matches("(?i)true|1");
-        throw new ZooctlException(source + " must be true or false, got \"" + text + "\"", Control.USAGE);
-      default:
-        return text;
-    }
+    return switch (name) {
+      case "size" -> Integer.valueOf(require(text, "[0-9]{1,9}", source + " must be a positive integer"));
+      case "chroot", "fsync" -> require(text, "(?i)true|1|false|0", source + " must be true or false").matches("(?i)true|1");
+      default -> text;
+    };
+  }
+
+  private static String require(String text, String pattern, String rule) {
+    if (!text.matches(pattern)) throw new ZooctlException(rule + ", got \"" + text + "\"", Control.USAGE);
+    return text;
   }
 
   /** Looks for a relative path in the working directory first, and then in the roots of the enclosing projects. */

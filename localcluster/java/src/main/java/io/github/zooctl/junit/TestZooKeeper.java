@@ -1,7 +1,5 @@
 package io.github.zooctl.junit;
 
-import static java.util.stream.Collectors.toList;
-
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,7 +30,7 @@ public class TestZooKeeper implements AutoCloseable {
   TestZooKeeper(Builder builder, boolean defaultChroot) {
     var up = Options.resolve(builder.options, defaultChroot);
     Map<String, Object> open = Map.of("ensemble", 1, "chroot", up.remove("chroot"));
-    idle = IDLE.computeIfAbsent(List.of(up, open), key -> new ConcurrentLinkedQueue<>());
+    idle = IDLE.computeIfAbsent(List.of(up, open), _ -> new ConcurrentLinkedQueue<>());
     var used = idle.poll();
     control = used != null ? used : new Control(up, open);
     try {
@@ -97,9 +95,6 @@ public class TestZooKeeper implements AutoCloseable {
   /** Starts all killed servers with their data. */
   public List<Integer> start() { return change("start"); }
 
-  /** The same as {@link #start()}. */
-  public List<Integer> startAll() { return start(); }
-
   /** Restarts servers one after the other. */
   public List<Integer> restart(Object... servers) { return change("restart", servers); }
 
@@ -128,12 +123,12 @@ public class TestZooKeeper implements AutoCloseable {
   /** Returns the test's traffic through the proxy, in the format of 'zooctl proxy -o json'. */
   public List<Map<String, Object>> trace() { return Json.cast(call("trace", Map.of()).get("records")); }
 
-  /** Starts a new trace and report. Outside JUnit 5, call it before each test that shares this instance. */
+  /** Starts a new trace and report. Outside JUnit Jupiter, call it before each test that shares this instance. */
   public void beginTest() {
     if (!closed.get()) call("begin", Map.of());
   }
 
-  /** Like {@link #judge}, but also undoes all faults. Outside JUnit 5, call it between a test and its teardown. */
+  /** Like {@link #judge}, but also undoes all faults. Outside JUnit Jupiter, call it between a test and its teardown. */
   public void finishTest(Throwable failure) {
     if (!closed.get()) judge(call("finish", Map.of()), failure);
   }
@@ -177,16 +172,16 @@ public class TestZooKeeper implements AutoCloseable {
   }
 
   private List<Integer> change(String op, Object... servers) {
-    var names = Stream.of(servers).flatMap(s -> s instanceof Collection ? ((Collection<?>) s).stream() : Stream.of(s));
-    return numbers(call(op, Map.of("servers", servers.length == 0 ? List.of("all") : names.collect(toList()))));
+    var names = Stream.of(servers).flatMap(s -> s instanceof Collection<?> group ? group.stream() : Stream.of(s));
+    return numbers(call(op, Map.of("servers", servers.length == 0 ? List.of("all") : names.toList())));
   }
 
   private static List<Integer> numbers(Map<String, Object> reply) {
-    return Json.<List<Long>>cast(reply.get("servers")).stream().map(Long::intValue).collect(toList());
+    return Json.<List<Long>>cast(reply.get("servers")).stream().map(Long::intValue).toList();
   }
 
   private List<Long> disturb(String op, Map<String, ?> fields) {
-    return Json.<List<String>>cast(call(op, fields).get("sessions")).stream().map(id -> Long.parseUnsignedLong(id.substring(2), 16)).collect(toList());
+    return Json.<List<String>>cast(call(op, fields).get("sessions")).stream().map(id -> Long.parseUnsignedLong(id.substring(2), 16)).toList();
   }
 
   private Map<String, Object> call(String op, Map<String, ?> fields) {

@@ -35,7 +35,7 @@ final class ZooKeeperExtension implements ParameterResolver, BeforeEachCallback,
       if (c == owner) break;
     }
     var options = options(annotation(owner).orElseThrow());
-    return store(context).getOrComputeIfAbsent(Key.ENSEMBLE, key -> context.getTestMethod().isPresent() ? options.start() : new SharedZooKeeper(options));
+    return store(context).computeIfAbsent(Key.ENSEMBLE, _ -> context.getTestMethod().isPresent() ? options.start() : new SharedZooKeeper(options));
   }
 
   @Override
