@@ -126,7 +126,7 @@ test-readme: ## run the README's commands as another user, with the newest Go an
 wheel: ## build the plugin for pytest in dist/fixtures
 	go run ./scripts/release/fixtures -only wheel
 
-jar: ## build the extension for JUnit in dist/fixtures/maven; needs a JDK and Maven
+jar: ## build the extension for JUnit in dist/fixtures/maven; needs JDK 25 and Maven 3.10
 	scripts/ci/install.sh fixture-jars
 	go run ./scripts/release/fixtures -only jar
 

@@ -6,6 +6,9 @@
 # a release), image-programs (the Debian packages in the server image), systemd-guest, hosts, or the name of a Go tool.
 # The default is everything except systemd-guest and hosts.
 #
+# The script only checks the versions of Java, Maven, Python and Node.js, because Debian's are too old. The part
+# 'toolchains' installs them with micromamba, and is not in the default either.
+#
 # Tools that are not Debian packages go into a directory that all clones share. .cache contains links to them.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -74,13 +77,44 @@ need_wine() {
   command -v x86_64-w64-mingw32-gcc >/dev/null || need+=(gcc-mingw-w64-x86-64-win32) # for scripts/platforms/wine.c
 }
 
+java_version=25
+maven_release=3.10.3
+node_version=26
+python_version=$(<.python-version)
+
+# require PROGRAM MINIMUM exits unless the program on PATH has at least that version.
+require() {
+  local found
+  found=$("$1" --version 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*' | sed -n 1p) || true
+  if [ -n "$found" ] && printf '%s\n' "$2" "$found" | sort -C -V; then return; fi
+
+  echo "install.sh: $1 $2 or later is required, found ${found:-none}" >&2
+  echo "Install it, or install micromamba and run: scripts/ci/install.sh toolchains && PATH=\$PWD/.cache/toolchains/bin:\$PATH" >&2
+  exit 1
+}
+
+# conda_toolchains DIR MAVEN_RELEASE PACKAGE… links only the toolchains into DIR/bin, because the environment's other
+# programs, such as openssl, would hide Debian's. conda-forge's Maven is older, and only downloads the wanted release.
+conda_toolchains() (
+  command -v micromamba >/dev/null || { echo "install.sh: the part 'toolchains' needs micromamba" >&2; exit 1; }
+  micromamba create -q -y -p "$1/env" -c conda-forge "${@:3}" maven
+  cd "$1"
+  JAVA_HOME=$1/env/lib/jvm env/bin/mvn -q -B dependency:unpack -Dartifact="org.apache.maven:apache-maven:$2:tar.gz:bin" \
+    -DoutputDirectory="$1" -DmarkersDirectory="$1/markers"
+  mkdir bin
+  ln -s "$1"/env/bin/{python,python3,node,npm} "$1"/env/lib/jvm/bin/* "$1/apache-maven-$2/bin/mvn" bin
+)
+toolchains() {
+  provide toolchains conda_toolchains "$maven_release" "openjdk=$java_version" "nodejs=$node_version" "python=$python_version"
+}
+
 need_java() {
-  command -v java >/dev/null || need+=(default-jre-headless)
-  command -v javac >/dev/null || need+=(default-jdk-headless)
-  command -v mvn >/dev/null || need+=(maven)
+  require java "$java_version"
+  require javac "$java_version"
+  require mvn "${maven_release%.*}"
 }
 need_python() {
-  command -v python3 >/dev/null || need+=(python3)
+  require python3 "$python_version"
   python3 -c 'import venv, ensurepip' 2>/dev/null || need+=(python3-venv)
 }
 need_for_packages() {
@@ -202,7 +236,8 @@ if [ $# -gt 0 ]; then
     case $name in
       wine) need_wine; install_needed ;;
       keeper) need_python; install_needed; keeper_python ;;
-      fixture-jars) need_java; install_needed; fixture_jars ;;
+      fixture-jars) need_java; fixture_jars ;;
+      toolchains) toolchains ;;
       packages) need_for_packages; install_needed; fixture_python ;;
       image-programs) need_for_image; install_needed; foreign_image_programs ;;
       locales) [ -f /usr/share/i18n/locales/de_DE ] || need+=(locales); install_needed ;;
@@ -219,7 +254,7 @@ need_for_packages
 need_for_image
 [ -f /usr/share/java/zookeeper.jar ] || need+=(zookeeper)
 [ -f /usr/share/java/slf4j-simple.jar ] || need+=(libslf4j-java)
-command -v npm >/dev/null || need+=(nodejs npm)
+require node "$node_version"
 command -v shellcheck >/dev/null || need+=(shellcheck)
 command -v zsh >/dev/null || need+=(zsh)
 command -v fish >/dev/null || need+=(fish)
