@@ -54,7 +54,15 @@ jobs:
         uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: ~/.cache/zooctl-tools
-          key: tools-${{ steps.go.outputs.version }}-${{ hashFiles('scripts/ci/install.sh', 'scripts/ci/*.xml', 'scripts/e2e/peers/curator/pom.xml', 'scripts/e2e/peers/node/package.json', 'scripts/e2e/suites/requirements.txt', 'scripts/release/image-packages.txt') }}
+          key: tools-${{ steps.go.outputs.version }}-${{ hashFiles('.python-version', 'scripts/ci/install.sh', 'scripts/ci/*.xml', 'scripts/e2e/peers/curator/pom.xml', 'scripts/e2e/peers/node/package.json', 'scripts/e2e/suites/requirements.txt', 'scripts/release/image-packages.txt') }}
+      # setup-python has no builds for Debian, so the toolchains come from conda-forge.
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3.2.1
+        with:
+          init-shell: none
+      - name: Install Java, Maven, Python and Node.js
+        run: |
+          scripts/ci/install.sh toolchains
+          echo "$PWD/.cache/toolchains/bin" >>"$GITHUB_PATH"
       - name: Install the tools
         run: GOCACHE=/tmp/tools-build make tools # keeps their packages out of the build cache
       - name: Save the tools
@@ -135,7 +143,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with:
           go-version: "1.27"
           check-latest: true
@@ -150,7 +158,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with:
           go-version: "1.27" # go.mod names the oldest patch
           check-latest: true
