@@ -27,7 +27,7 @@ var forbiddenPatterns = []struct {
 	{commandNameExpr + ` [!=]= "`, `if cmd.Name() == "push" {`, "declare it in the command's file", nil},
 	{`switch .*` + commandNameExpr, `switch name := c.Name(); {`, "declare it in the command's file", nil},
 	{`(Contains\(.+, |\w\[)` + commandNameExpr, `slices.Contains(names, CommandName(c))`, "declare it in the command's file", nil},
-	{`yaml\.(NewEncoder|NewDumper|Marshal|Dump)\(`, `enc := yaml.NewEncoder(w)`, "call yamltext.Marshal", nil},
+	{`yaml\.(NewEncoder|Marshal)\(`, `enc := yaml.NewEncoder(w)`, "call yamltext.Marshal", nil},
 	{`NoOptDefVal [!=]=`, `if f.NoOptDefVal == "" {`, "call token.TakesValue", []string{"internal/cmdline/token/token.go"}},
 	{`Line\.Words`, `words := a.Line.Words`, "ask cobra, or Invocation.Parsed", []string{"catalog.go", "internal/cli/parse_line.go", "internal/cli/complete.go", "internal/cli/usage.go"}},
 }

@@ -44,7 +44,7 @@ func isLogic(pkg string) bool {
 // sharedLibraries lists the third-party libraries that several of our packages may import. Every other third-party
 // package must have a single importer.
 var sharedLibraries = []string{
-	"golang.org/x/sys", "golang.org/x/term", "golang.org/x/sync", "go.yaml.in/yaml/v4",
+	"golang.org/x/sys", "golang.org/x/term", "golang.org/x/sync", "gopkg.in/yaml.v3",
 	"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/gofrs/flock", "github.com/klauspost/compress",
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/plaintext"
@@ -256,8 +257,8 @@ func (rd *exportReader) errorAtPosition(err error) error {
 		where += " (after the znode " + rd.lastPath + ")"
 	}
 
-	text := strings.NewReplacer("yaml: ", "", "json: ", "", "\n", ";").Replace(err.Error())
-	if strings.HasPrefix(err.Error(), "yaml: ") {
+	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", "\n", ";").Replace(err.Error())
+	if _, wrongType := errors.AsType[*yaml.TypeError](err); !wrongType && strings.HasPrefix(err.Error(), "yaml: ") {
 		text = "invalid YAML: " + text
 	}
 	return &Error{where, text, err}

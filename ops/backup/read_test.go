@@ -73,7 +73,7 @@ func TestReaderRejectsInvalidExport(t *testing.T) {
 		{"format: zooctl-export/2\nroot: /\nnew: 1\n", "not an export file that this program can read: the file has format version 2, but the newest supported version is 1; use a newer zooctl"},
 		{sampleExport[:len(sampleExport)-22], "in record 4 (after the znode /a/b): the record has no path, or the file is truncated here"},
 		{`{"format":"zooctl-export/1","root":"/a"}` + "\n" + `{"path":"/a","da`, "in record 2: the file is truncated here"},
-		{strings.Replace(sampleExport, "data: |\n  two", "data: |\n\ttwo", 1), "in record 3 (after the znode /a): invalid YAML: line 8: found a tab character where an indentation space is expected"},
+		{strings.Replace(sampleExport, "data: |\n  two", "data: |\n\ttwo", 1), "in record 3 (after the znode /a): invalid YAML: line 7: found a tab character where an indentation space is expected"},
 		{strings.Replace(sampleExport, "data:", "date:", 1), "in record 3 (after the znode /a): line 7: unknown field date"},
 		{strings.Replace(sampleExport, "/a/b", "/b", 1), "in record 3 (after the znode /a): /b is not below /a, the root path in the file header"},
 		{strings.Replace(sampleExport, "/a/b", "/a//b", 1), `in record 3 (after the znode /a): path "/a//b": bad path: must not contain an empty component`},

@@ -9,7 +9,7 @@ import (
 	"io"
 	"slices"
 
-	"go.yaml.in/yaml/v4"
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
@@ -65,9 +65,6 @@ func (r *record) fromYAML(n *yaml.Node) error {
 	}
 
 	err := n.Decode(r)
-	if first, ok := errors.AsType[*yaml.LoadError](err); ok {
-		err = fmt.Errorf("line %d: %s", first.Mark.Line, first.Message) // omits the library's internal stage
-	}
 	if err != nil {
 		return &fieldError{cmp.Or(findWrongType(n), err)}
 	}
@@ -82,7 +79,7 @@ var yamlTypes = map[string]string{"!!int": "number", "!!float": "number", "!!boo
 func findWrongType(n *yaml.Node) error {
 	for pair := range slices.Chunk(n.Content, 2) {
 		field := yaml.Node{Kind: yaml.MappingNode, Content: pair}
-		_, isWrong := errors.AsType[*yaml.LoadErrors](field.Decode(new(record)))
+		_, isWrong := errors.AsType[*yaml.TypeError](field.Decode(new(record)))
 		if !isWrong {
 			continue
 		}

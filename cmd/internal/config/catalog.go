@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"go.yaml.in/yaml/v4"
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -15,6 +15,12 @@ import (
 // catalog maps names to contexts. It decodes the entries itself, because the YAML library compares every pair
 // of keys in a mapping, which is too slow for thousands of contexts.
 type catalog map[string]Context
+
+// UnmarshalYAML reads a mapping of names to contexts.
+func (c *catalog) UnmarshalYAML(n *yaml.Node) error {
+	*c = make(catalog)
+	return c.add(n, maxMergeDepth)
+}
 
 // maxMergeDepth limits the nesting of YAML merge keys ("<<"), since a mapping can merge itself.
 const maxMergeDepth = 10

@@ -103,8 +103,8 @@ func TestCorruptFileCausesOneLineErrorWithFileName(t *testing.T) {
 		"contexts: {a: {}}":            `"a" has no servers`,
 		"contexts: {a: 7}":             "line 1",
 		"contexts: &c {<<: *c}":        "nested too deeply",
-		"contexts: {a: &a {<<: *a}}":   "line 1: merge-key: cyclic merge alias",
-		"contexts:\n  a: {servers: [x]}\n  a: {servers: [y]}":  `config.yaml: line 3: context "a" is already defined on line 2`,
+		"contexts: {a: &a {<<: *a}}":   "contains itself",
+		"contexts:\n  a: {servers: [x]}\n  a: {servers: [y]}":  `line 3: context "a" is already defined on line 2`,
 		"contexts: {a: {servers: [x], session_timeout: soon}}": "not a duration",
 		strings.Repeat("#", 1<<20+1):                           "larger than",
 	} {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"go.yaml.in/yaml/v4"
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/sys/userdir"
@@ -84,7 +84,7 @@ func (d Dirs) readContexts() (map[string]Context, error) {
 
 func parseContexts(text []byte) (catalog, error) {
 	var doc struct {
-		Contexts yaml.Node `yaml:"contexts"`
+		Contexts catalog `yaml:"contexts"`
 	}
 
 	dec := yaml.NewDecoder(bytes.NewReader(text))
@@ -92,39 +92,27 @@ func parseContexts(text []byte) (catalog, error) {
 	if err := dec.Decode(&doc); err != nil && !errors.Is(err, io.EOF) {
 		return nil, explainYAMLError(text, err)
 	}
-	if doc.Contexts.IsZero() {
-		return nil, nil
-	}
 
-	// An UnmarshalYAML method is no alternative, because the library would add a second line number to its errors.
-	all := make(catalog)
-	if err := all.add(&doc.Contexts, maxMergeDepth); err != nil {
-		return nil, explainYAMLError(text, err)
-	}
-
-	for name, c := range all {
+	for name, c := range doc.Contexts {
 		if len(c.Servers) == 0 {
 			return nil, fmt.Errorf("context %q has no servers", name)
 		}
 	}
-	return all, nil
+	return doc.Contexts, nil
 }
 
 // explainYAMLError shortens an error from decoding text, and names a stray character that may have caused it.
 func explainYAMLError(text []byte, err error) error {
 	var pasted yamltext.PasteChecker
 	pasted.Scan(text)
-	return pasted.Explain(shortenYAMLError(text, err))
+	return pasted.Explain(shortenYAMLError(err))
 }
 
-// shortenYAMLError shortens an error from the YAML library to its first problem.
-func shortenYAMLError(text []byte, err error) error {
-	if first, ok := errors.AsType[*yaml.LoadError](err); ok && first.Mark.Line > 0 {
-		// The library reports the end of the file as a line after the last.
-		lastLine := bytes.Count(bytes.TrimSuffix(text, []byte("\n")), []byte("\n")) + 1
-		return withoutGoType(fmt.Sprintf("line %d: %s", min(first.Mark.Line, lastLine), first.Message))
+// shortenYAMLError shortens an error from the YAML library to its first line.
+func shortenYAMLError(err error) error {
+	if many, ok := errors.AsType[*yaml.TypeError](err); ok && len(many.Errors) > 0 {
+		return withoutGoType(many.Errors[0])
 	}
-
 	line, _, _ := bytes.Cut([]byte(err.Error()), []byte("\n"))
 	return errtext.New(err, "%s", bytes.TrimPrefix(line, []byte("yaml: ")))
 }

@@ -12,7 +12,7 @@ import (
 	"unicode"
 
 	"github.com/gofrs/flock"
-	"go.yaml.in/yaml/v4"
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/yamltext"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"go.yaml.in/yaml/v4"
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/yamltext"

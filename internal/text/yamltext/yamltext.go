@@ -5,7 +5,10 @@
 package yamltext
 
 import (
-	"go.yaml.in/yaml/v4"
+	"bytes"
+	"errors"
+
+	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
@@ -38,6 +41,9 @@ func Quote(n *yaml.Node) {
 // Marshal encodes v as a YAML document. Its strings must come from [String] or pass through [Quote], unless
 // they are unambiguous, as znode paths are.
 func Marshal(v any) ([]byte, error) {
-	// A wrapped value would exceed the limit that the reader of exports sets on a record's size.
-	return yaml.Dump(v, yaml.WithV3Defaults(), yaml.WithIndent(2), yaml.WithLineWidth(-1))
+	var doc bytes.Buffer
+	enc := yaml.NewEncoder(&doc) // a reused encoder would keep earlier documents in memory
+	enc.SetIndent(2)
+	err := errors.Join(enc.Encode(v), enc.Close())
+	return doc.Bytes(), err
 }
