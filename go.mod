@@ -15,13 +15,13 @@ require (
 	github.com/c-bata/go-prompt v0.2.6
 	github.com/charmbracelet/ultraviolet v0.0.0-20261229025949-248a43a2084f
 	github.com/charmbracelet/x/ansi v0.12.4
+	github.com/clipperhouse/displaywidth v0.12.0
 	github.com/creack/pty v1.1.25
 	github.com/go-zookeeper/zk v1.0.4
 	github.com/gofrs/flock v0.13.2
 	github.com/hbollon/go-edlib v1.8.0
 	github.com/jcmturner/gofork v1.7.6 // its fork of encoding/asn1 can encode GeneralString, which Kerberos messages use
 	github.com/klauspost/compress v1.21.1
-	github.com/mattn/go-runewidth v0.0.35
 	github.com/oiweiwei/gokrb5.fork/v9 v9.0.13 // unlike jcmturner/gokrb5 (last released in 2023), this fork is maintained and exports keytab.Entry
 	github.com/olekukonko/ll v0.1.10
 	github.com/olekukonko/tablewriter v1.1.6
@@ -54,7 +54,6 @@ require (
 	github.com/charmbracelet/x/term v0.2.2 // indirect
 	github.com/charmbracelet/x/termios v0.1.1 // indirect
 	github.com/charmbracelet/x/windows v0.2.2 // indirect
-	github.com/clipperhouse/displaywidth v0.12.0 // indirect
 	github.com/clipperhouse/uax29/v2 v2.7.1 // indirect
 	github.com/clipperhouse/uax29/v3 v3.0.0 // indirect
 	github.com/fatih/color v1.19.0 // indirect
@@ -65,6 +64,7 @@ require (
 	github.com/lucasb-eyer/go-colorful v1.5.0 // indirect
 	github.com/mattn/go-colorable v0.1.17 // indirect
 	github.com/mattn/go-isatty v0.0.24 // indirect
+	github.com/mattn/go-runewidth v0.0.35 // indirect
 	github.com/mattn/go-tty v0.0.8 // indirect
 	github.com/muesli/cancelreader v0.2.2 // indirect
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
