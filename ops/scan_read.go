@@ -10,6 +10,9 @@ import (
 
 // readZnodes reads the fields that s.opts selects, and returns the znodes in the same order. If the values
 // take too much memory, it leaves some znodes for a later call, but never the first.
+//
+// A znode's Stat must be no newer than its child list. A consistent export stores that Stat, and compares it with a
+// later one to find the children that it lacks. A newer Stat would already count such a child, and hide it.
 func (s *scan) readZnodes(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
 	r := s.reader
 
@@ -46,7 +49,7 @@ func (s *scan) readZnodes(ctx context.Context, all []*Visit) (filled []*Visit, e
 	}
 
 	parents := append(
-		filterVisits(checked, func(v *Visit) bool { return !s.atLastLevel(v) && v.Stat.NumChildren > 0 }),
+		filterVisits(checked, func(v *Visit) bool { return s.hasChildrenToVisit(v) && len(v.Children) == 0 }),
 		filterVisits(unchecked, func(v *Visit) bool { return !s.atLastLevel(v) })...)
 	if err := r.readEach(ctx, parents, wire.OpGetChildren); err != nil {
 		return nil, err
@@ -101,7 +104,10 @@ func (s *scan) atLastLevel(v *Visit) bool {
 	return s.opts.RootsOnly || (s.opts.Depth > 0 && v.Depth >= s.opts.Depth)
 }
 
-// readValues reads values up to the read-ahead limit, and returns the znodes that it has read.
+func (s *scan) hasChildrenToVisit(v *Visit) bool { return !s.atLastLevel(v) && v.Stat.NumChildren > 0 }
+
+// readValues reads values up to the read-ahead limit, and returns the znodes that it has read. It may also read their
+// child lists.
 func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	r := s.reader
 	if err := r.readSizes(ctx, all); err != nil {
@@ -116,7 +122,14 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 		}
 	}
 
-	p := readPass{bulkReader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: 2 * readAheadBytes}
+	// If the Stats show that at least half of the znodes have children, the lists share a round trip with the values.
+	// Each list comes after its value, because it must not be older than the Stat.
+	reads := []wire.Op{wire.OpGetData}
+	if 2*len(filterVisits(all, s.hasChildrenToVisit)) >= len(all) && !slices.ContainsFunc(all, s.atLastLevel) {
+		reads = []wire.Op{wire.OpGetData, wire.OpGetChildren}
+	}
+
+	p := readPass{bulkReader: r, reads: reads, unread: all, byteLimit: 2 * readAheadBytes}
 	if err := p.run(ctx); err != nil {
 		return nil, err
 	}
