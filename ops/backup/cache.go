@@ -10,7 +10,7 @@ import (
 const maxCachedBytes = 64 << 20
 
 // cacheTree wraps an export file so that it is parsed only once, provided that it fits into maxCachedBytes.
-// An import makes several passes, and parsing YAML takes longer than writing the znodes. Other trees are
+// An import or a diff makes several passes, and parsing YAML takes longer than writing the znodes. Other trees are
 // returned unchanged.
 func cacheTree(t Tree) Tree {
 	if file, ok := t.(*File); ok {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/ops/folder"
@@ -25,12 +26,7 @@ type comparison struct {
 
 // compare compares a batch of source znodes with the ensemble.
 func (i *importer) compare(ctx context.Context, batch []sourceNode) ([]comparison, error) {
-	paths := make([]string, len(batch))
-	for k, n := range batch {
-		paths[k] = n.Path
-	}
-
-	found, err := i.conn.ReadAll(ctx, paths, ops.Want{Data: true})
+	found, err := i.readValues(ctx, batch)
 	if err != nil {
 		return nil, err
 	}
@@ -45,6 +41,37 @@ func (i *importer) compare(ctx context.Context, batch []sourceNode) ([]compariso
 		return err
 	})
 	return all, err
+}
+
+// readValues reads the znodes of a batch, except those that are known to be missing.
+func (i *importer) readValues(ctx context.Context, batch []sourceNode) ([]ops.Found, error) {
+	var paths []string
+	var at []int
+	for k, n := range batch {
+		// ReadAll rejects an invalid path, which must happen before the first write.
+		if ops.CheckPath(n.Path) != nil || !i.isBelowMissing(n.Path) {
+			paths, at = append(paths, n.Path), append(at, k)
+		}
+	}
+
+	some, err := i.conn.ReadAll(ctx, paths, ops.Want{Data: true})
+	all := slices.Repeat([]ops.Found{{Err: ops.ErrNoNode}}, len(batch))
+	for k, f := range some {
+		all[at[k]] = f
+	}
+	return all, err
+}
+
+// isBelowMissing reports whether an earlier batch has found an ancestor of path to be missing. After planning, that
+// proves nothing, because the import may have created both.
+func (i *importer) isBelowMissing(path string) bool {
+	for !i.planned && len(path) > len(i.root) {
+		path = ops.Parent(path)
+		if at, ok := i.positions.find(path); ok {
+			return i.tasks[at].action == Create
+		}
+	}
+	return false
 }
 
 // readACLs reads the current ACLs of the znodes that may be changed. Undo needs them even if ACLs are not

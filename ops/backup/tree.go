@@ -276,8 +276,9 @@ func sortedNodes(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error
 		return t.Nodes(ctx), nil
 	}
 
+	cached := cacheTree(f)
 	last, ordered := "", true
-	for n, err := range withProgress(f.Nodes(ctx), p, "read") {
+	for n, err := range withProgress(cached.Nodes(ctx), p, "read") {
 		if err != nil {
 			return nil, err
 		}
@@ -285,12 +286,12 @@ func sortedNodes(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error
 		last = n.Path
 	}
 	if ordered {
-		return f.Nodes(ctx), nil
+		return cached.Nodes(ctx), nil
 	}
 
 	var all []Node
 	size := 0
-	for n, err := range f.Nodes(ctx) {
+	for n, err := range cached.Nodes(ctx) {
 		if err != nil {
 			return nil, err
 		}
