@@ -98,7 +98,7 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	}
 
 	for {
-		h, err := s.createPermit(ctx, false)
+		h, err := s.createPermit(ctx, nil)
 		mustWait := errors.Is(err, errNoFreePermit) && !s.opts.Try
 		if mustWait && !errors.Is(s.conn.Err(), ops.ErrClosed) {
 			h, err = s.waitInQueue(ctx)
@@ -188,12 +188,14 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	}
 	defer p.Leave()
 
-	return s.createPermit(ctx, true)
+	return s.createPermit(ctx, p)
 }
 
 // createPermit creates a permit znode. The client holds the permit once fewer than s.limit znodes precede it.
-// If wait is set, createPermit blocks until then; otherwise it fails with errNoFreePermit.
-func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) {
+// If the client is first in the wait queue, createPermit blocks until then, and leaves that queue. If inQueue is nil,
+// it fails with errNoFreePermit instead.
+func (s *semaphore) createPermit(ctx context.Context, inQueue *Place) (*Held, error) {
+	wait := inQueue != nil
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
@@ -211,14 +213,24 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	if err == nil {
 		err = s.awaitPermit(ctx, p, wait)
 	}
-	if err == nil {
-		var h *Held
-		if h, err = p.Hold(ctx); err == nil {
-			h.paths = []string{s.path}
-			return h, nil
+	if err != nil {
+		return nil, p.giveUp(ctx, err)
+	}
+
+	// After a long wait, the lease needs a heartbeat, which must not delay the next waiter.
+	if wait {
+		inQueue.Leave()
+		if errors.Is(s.conn.Err(), ops.ErrClosed) {
+			return nil, errSessionAbandoned
 		}
 	}
-	return nil, p.giveUp(ctx, err)
+
+	h, err := p.Hold(ctx)
+	if err != nil {
+		return nil, p.giveUp(ctx, err)
+	}
+	h.paths = []string{s.path}
+	return h, nil
 }
 
 // checkNoLock fails if a lock has appeared at the path since checkAvailable. A lock that arrives later will

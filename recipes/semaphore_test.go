@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -20,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/wire/wiretest"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -367,4 +369,25 @@ func TestPersistentPermitOutlivesItsSession(t *testing.T) {
 
 	assert.True(t, must.Get(recipes.GivePermit(t.Context(), other, "/s", "a"))(t), "GivePermit must find the permit")
 	assert.NoError(t, tryPermit(t, other, 1), "request after GivePermit")
+}
+
+// A waiter that cannot leave the wait queue closes its session. The error must let the caller continue with a new one.
+func TestPermitWaiterThatCannotLeaveTheQueueReportsALostSession(t *testing.T) {
+	t.Parallel()
+	s := startEnsemble(t)
+	observer := dial(t, s)
+	holder := acquirePermit(t, observer, 1)
+
+	proxy := faultproxy.New(t, observer.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		leavesQueue := func(op wire.MultiOp) bool { return op.Op == wire.OpDelete && ops.Parent(op.Path) == "/s/locks" }
+		if slices.ContainsFunc(append(r.Ops, wire.MultiOp{Op: r.Op, Path: r.Path}), leavesQueue) {
+			return faultproxy.Fate{Code: wire.CodeNoAuth}
+		}
+		return faultproxy.Fate{}
+	}})
+	w := startPermitWaiter(t, dial(t, proxy.Addr), observer, 1, 1)
+
+	release(t, holder)
+	<-w.done
+	assert.ErrorIs(t, w.err, ops.ErrSessionExpired, "AcquirePermit")
 }
