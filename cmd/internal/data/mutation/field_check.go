@@ -1,11 +1,12 @@
 package mutation
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
@@ -38,30 +39,43 @@ func CheckField(data []byte, field content.FieldPath, typed, value string) error
 		return fmt.Errorf("%w %s: %s", content.ErrBadField, fieldName(keys...), SplitKeyAdvice(quoted+"=VALUE"))
 	}
 
-	old, newType := decodeJSON(data), impliedType(value)
+	newType := impliedType(value)
+	if newType == "" || !json.Valid(data) {
+		return nil
+	}
+
+	// The value may have megabytes, so only the keys on the way to the field are decoded.
+	old := gjson.ParseBytes(data)
 	for i, key := range keys {
-		switch parent := old.(type) {
-		case map[string]any:
-			old = parent[key]
-		case []any:
-			old = nil
-			if n, err := strconv.Atoi(key); err == nil && n >= 0 && n < len(parent) {
-				old = parent[n]
-			}
+		switch {
+		case old.IsObject(), old.IsArray():
+			old = memberOf(old, key)
+		case old.Type == gjson.Null, i == 0:
+			return nil
 		default:
-			if old == nil || newType == "" || i == 0 {
-				return nil
-			}
 			return &TypeChangeError{Field: fieldName(keys[:i]...), Old: typeOf(old), New: "an object"}
 		}
 	}
 
-	if old == nil || newType == "" || newType == typeOf(old) {
+	if old.Type == gjson.Null || newType == typeOf(old) {
 		return nil
 	}
+	return &TypeChangeError{Field: fieldName(keys...), Old: typeOf(old), New: newType, NeedsQuotes: old.Type == gjson.String}
+}
 
-	_, isString := old.(string)
-	return &TypeChangeError{Field: fieldName(keys...), Old: typeOf(old), New: newType, NeedsQuotes: isString}
+// memberOf returns the member of an object or the element of an array that key names, or else null. Like most parsers,
+// it takes the last occurrence of a repeated key.
+func memberOf(parent gjson.Result, key string) (member gjson.Result) {
+	if n, err := strconv.Atoi(key); err == nil && parent.IsArray() {
+		key = strconv.Itoa(n) // without leading zeros
+	}
+
+	for name, value := range parent.ForEach {
+		if name.String() == key {
+			member = value
+		}
+	}
+	return member
 }
 
 // QuoteSplitKey reports whether field is missing from data because its name splits an existing key at the key's dots.
@@ -98,39 +112,28 @@ func hasField(data []byte, name string) bool {
 	return err == nil
 }
 
-// decodeJSON returns nil for invalid JSON. It accepts numbers of any size.
-func decodeJSON(data []byte) (v any) {
-	dec := json.NewDecoder(bytes.NewReader(data))
-	dec.UseNumber()
-	if !json.Valid(data) || dec.Decode(&v) != nil {
-		return nil
-	}
-	return v
-}
-
 // impliedType returns the type that SetField gives a bare value. It returns "" if the value's syntax shows which
 // type the user wants.
 func impliedType(value string) string {
 	if !json.Valid([]byte(value)) {
 		return "a string"
 	}
-	switch v := decodeJSON([]byte(value)).(type) {
-	case json.Number, bool:
+	if v := gjson.Parse(value); v.Type == gjson.Number || v.IsBool() {
 		return typeOf(v)
 	}
 	return ""
 }
 
-// typeOf describes the type of a decoded value that is not null.
-func typeOf(v any) string {
-	switch v.(type) {
-	case map[string]any:
+// typeOf describes the type of a value that is not null.
+func typeOf(v gjson.Result) string {
+	switch {
+	case v.IsObject():
 		return "an object"
-	case []any:
+	case v.IsArray():
 		return "an array"
-	case bool:
+	case v.IsBool():
 		return "a boolean"
-	case json.Number:
+	case v.Type == gjson.Number:
 		return "a number"
 	}
 	return "a string"

@@ -1,6 +1,7 @@
 package mutation
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -10,7 +11,7 @@ import (
 )
 
 func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
-	const data = `{"s":"x","n":1,"b":true,"z":null,"list":[{"a.b.c":{}}],"server.1":"h","o":{"k":1},"o.k":2}`
+	const data = `{"s":"x","n":1,"b":true,"z":null,"list":[{"a.b.c":{}}],"server.1":"h","o":{"k":1},"o.k":2,"mixed":[1,"x"],"\u0065":1e999}`
 	for _, c := range []struct{ name, value, err string }{
 		{name: ".list[0].a.b.c.d", value: "1", err: `'.list.0."a.b.c".d=VALUE'`},
 		{name: ".server.1", value: `"h"`, err: `'."server.1"=VALUE'`},
@@ -25,6 +26,11 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 		{name: ".b", value: "False", err: "from a boolean to a string"},
 		{name: ".n", value: "", err: "from a number to a string"},
 		{name: ".s.inner", value: "1", err: ".s would change from a string to an object"},
+		{name: ".mixed[1]", value: "2", err: "from a string to a number"},
+		{name: ".mixed[01]", value: "2", err: "from a string to a number"},
+		{name: ".e", value: " true", err: "from a number to a boolean"},
+		{name: ".mixed[0]", value: "2"},
+		{name: ".mixed[2]", value: "2"},
 		{name: ".s", value: "y"},
 		{name: ".b", value: "false"},
 		{name: ".n", value: "1.5"},
@@ -47,4 +53,15 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 			assert.NoError(t, err)
 		})
 	}
+}
+
+func TestCheckFieldDoesNotDecodeTheWholeValue(t *testing.T) {
+	const replicas = 10_000
+	data := []byte(`{"replicas":[` + strings.Repeat(`{"state":"active"},`, replicas) + `{}],"version":1}`)
+	field, err := content.ParseField(".version")
+	require.NoError(t, err)
+
+	allocations := testing.AllocsPerRun(1, func() { err = CheckField(data, field, ".version", "two") })
+	require.ErrorContains(t, err, "from a number to a string", "CheckField")
+	assert.Less(t, int(allocations), replicas, "allocations of CheckField")
 }
