@@ -14,12 +14,11 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// exportTrace matches the format name or the end record of an export, either of which may survive damage. Another
-// program may have indented the JSON, or escaped its slashes.
-var exportTrace = lazyregexp.New(`zooctl-export\\?/|(?m:^(end: \d+\r?$|\{\s*"end":\s*\d+([,}]|\r?$)))`)
+// exportEnd matches the end record of an export. Another program may have indented the JSON.
+var exportEnd = lazyregexp.New(`^(?m:end: \d+\r?$|\{\s*"end":\s*\d+([,}]|\r?$))`)
 
 // exportRecord matches the start of a znode's record, which is all that a filter such as 'jq select(.path)' leaves.
-var exportRecord = lazyregexp.New(`(?m)^(\{\s*"path":\s*"\\?/|path: /)`)
+var exportRecord = lazyregexp.New(`^(\{\s*"path":\s*"\\?/|path: /)`)
 
 // openValueFile returns the file at l as the value of the znode other, as it would be in an export directory. It
 // returns nil unless the file has the znode's name, holds text and shows no trace of an export.
@@ -52,8 +51,23 @@ func (l Location) openValueFile(ctx context.Context, other Location) backup.Tree
 func mayBeExport(data []byte) bool {
 	text := strings.TrimSpace(strings.TrimPrefix(string(data), "\uFEFF"))
 	isCutOffHeader := strings.HasPrefix("format: zooctl-export", text) || strings.HasPrefix(`{"format":"zooctl-export`, text)
-	hasRecords := len(exportRecord().FindAllStringIndex(text, 2)) == 2 // a configuration may have one such key
-	return isCutOffHeader || hasRecords || exportTrace().MatchString(text) || foreignStart().MatchString(text)
+	hasFormatName := strings.Contains(text, "zooctl-export/") || strings.Contains(text, `zooctl-export\/`)
+	return isCutOffHeader || hasFormatName || hasExportRecords(text) || foreignStart().MatchString(text)
+}
+
+// hasExportRecords reports whether text has the end record of an export, or the records of two znodes. A configuration
+// may have one key that looks like a record. Matching only at the start of each line is much faster than a search.
+func hasExportRecords(text string) bool {
+	records := 0
+	for rest := text; rest != ""; _, rest, _ = strings.Cut(rest, "\n") {
+		if exportRecord().MatchString(rest) {
+			records++
+		}
+		if records == 2 || exportEnd().MatchString(rest) {
+			return true
+		}
+	}
+	return false
 }
 
 // valueFile is a [backup.Tree] of one znode.

@@ -37,7 +37,7 @@
 
 - promise: A value file is never a damaged export.
   file: cmd/internal/data/location/value_file.go
-  old: ' || exportTrace().MatchString(text)'
+  old: ' || hasExportRecords(text)'
   new: ''
   package: ./cmd/internal/data/location
   test: TestDamagedExportsAreRecognized
