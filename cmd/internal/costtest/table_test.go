@@ -73,7 +73,7 @@ var table = []row{
 		{anyConn, []cost{{4, 140, 16, 5}, {32, 400, 13, 5}}, ""},
 	}},
 	{"AcquirePermit, all permits", calls(holdPermit), allPermitsAreFreed, []budget{
-		{ownSessions, []cost{{4, 140, 35, 22}, {32, 400, 270, 180}}, permitsPassInLine},
+		{ownSessions, []cost{{4, 140, 30, 16}, {32, 400, 245, 108}, {100, 480, 780, 320}}, permitsPassInLine},
 		{sharedConn, []cost{{4, 140, 29, 14}, {32, 400, 230, 110}}, permitsPassInLine},
 	}},
 	{"semaphore run", startsJob("semaphore run /r --no-guard --permits $N"), onePermitIsFreed, []budget{
@@ -274,6 +274,20 @@ var table = []row{
 	}},
 	{"status, metrics of 1,000 busy queues", runsOnSignal("status /r -o prometheus"), thousandRecipes(busyQueue), []budget{
 		{noTerminal, []cost{{1, 0, 13200, 50}}, ""},
+	}},
+
+	// Subtrees
+	{"backup.Import, 10,000 new znodes", onSignal(importZnodes), allAtOnce, []budget{
+		{ownSessions, []cost{{1, 0, 1120, 25}}, ""},
+	}},
+	{"export, nested", runsOnSignal("export /r $DIR.json"), nestedSubtree, []budget{
+		{noTerminal, []cost{{1, 0, 3800, 31}}, ""},
+	}},
+	{"export, nested, beside a writer", runsOnSignal("export /r $DIR.json"), nestedSubtreeBesideWriter, []budget{
+		{noTerminal, []cost{{1, 0, 6100, 69}}, ""},
+	}},
+	{"mv, nested", runsOnSignal("mv /r /moved"), nestedSubtree, []budget{
+		{noTerminal, []cost{{1, 0, 10200, 62}}, ""},
 	}},
 
 	// Watches

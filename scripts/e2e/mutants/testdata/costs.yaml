@@ -125,3 +125,45 @@
   new: hasCause && cause.Path == ""
   package: ./recipes/internal/simtest
   test: TestItemsThatBecomeDueTogetherCostFewWrites
+
+- promise: An import reads nothing below a missing parent.
+  file: ops/backup/compare.go
+  old: return i.tasks[at].action == Create
+  new: return at < 0
+  package: ./ops/backup
+  test: TestImportReadsOnlyZnodesThatMayExist
+
+- promise: A scan reads the child lists of a level together with its values.
+  file: ops/scan_read.go
+  old: '[]wire.Op{wire.OpGetData, wire.OpGetChildren}'
+  new: '[]wire.Op{wire.OpGetData}'
+  package: ./cmd/internal/costtest
+  test: TestCost/export,_nested
+
+- promise: A scan does not list a znode twice.
+  file: ops/scan_read.go
+  old: ' && len(v.Children) == 0'
+  new: ''
+  package: ./cmd/internal/costtest
+  test: TestCost/export,_nested
+
+- promise: The heartbeat of a semaphore waiter does not block the next one.
+  file: recipes/semaphore.go
+  old: inQueue.Leave()
+  new: ''
+  package: ./cmd/internal/costtest
+  test: TestCost/AcquirePermit,_all_permits/sessions
+
+- promise: A diff parses a file once.
+  file: ops/backup/tree.go
+  old: cacheTree(f)
+  new: f
+  package: ./ops/backup
+  test: TestDiffParsesFileOnce
+
+- promise: The check of a field does not decode the whole value.
+  file: cmd/internal/data/mutation/field_check.go
+  old: old := gjson.ParseBytes(data)
+  new: old := gjson.ParseBytes(data); _ = old.Value()
+  package: ./cmd/internal/data/mutation
+  test: TestCheckFieldDoesNotDecodeTheWholeValue

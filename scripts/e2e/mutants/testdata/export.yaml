@@ -132,3 +132,45 @@
   new: if false {
   package: ./ops/backup
   test: TestImportSkipsOnlyTheCountersThatQueuesAndPoolsDoNotUse
+
+- promise: An import compares the existing znodes that follow a missing branch.
+  file: ops/backup/compare.go
+  old: return i.tasks[at].action == Create
+  new: return at >= 0
+  package: ./ops/backup
+  test: TestImportReadsOnlyZnodesThatMayExist
+
+- promise: After a lost reply, an import looks for the znodes below a new parent.
+  file: ops/backup/compare.go
+  old: '!i.planned && len(path)'
+  new: len(path)
+  package: ./ops/backup
+  test: TestImportFindsItsZnodesBelowNewParentAfterLostReply
+
+- promise: An import rejects an invalid path below a missing parent before it writes.
+  file: ops/backup/compare.go
+  old: 'ops.CheckPath(n.Path) != nil || '
+  new: ''
+  package: ./ops/backup
+  test: TestImportRejectsInvalidPathBelowMissingParentBeforeWriting
+
+- promise: A scan reads a child list after the Stat that an export stores.
+  file: ops/scan_read.go
+  old: '{wire.OpGetData, wire.OpGetChildren}'
+  new: '{wire.OpGetChildren, wire.OpGetData}'
+  package: ./ops
+  test: TestScannedStatIsNoNewerThanChildList
+
+- promise: A reread ACL does not make a scanned Stat newer than its child list.
+  file: ops/bulk_requests.go
+  old: if !v.hasStat() {
+  new: if true {
+  package: ./ops
+  test: TestScannedStatIsNoNewerThanChildList
+
+- promise: A scan with ACLs lists no znode of its last level.
+  file: ops/scan_read.go
+  old: ' && !slices.ContainsFunc(all, s.atLastLevel)'
+  new: ''
+  package: ./ops
+  test: TestScanWithACLsStopsAtItsDepth

@@ -41,3 +41,10 @@
   new: s.HasConnected() &&
   package: ./cmd/internal/ensemble/target
   test: TestMissingTicketIsAnOutageOnlyForAServiceThatHasConnected
+
+- promise: A semaphore waiter that has closed its session to leave the queue can continue with a new one.
+  file: recipes/semaphore.go
+  old: "\t\tinQueue.Leave()\n\t\tif errors.Is(s.conn.Err(), ops.ErrClosed) {"
+  new: "\t\tinQueue.Leave()\n\t\tif false {"
+  package: ./recipes
+  test: TestPermitWaiterThatCannotLeaveTheQueueReportsALostSession
