@@ -131,11 +131,6 @@ func advanceOnce(ctx context.Context, c *ops.Conn, path string, want Counters) (
 		return steps, left, err
 	}
 
-	// A parent's version is exported only if its value is null, but ClickHouse Keeper has returned that as empty.
-	if len(data) == 0 && stat.NumChildren > 0 {
-		data = nil
-	}
-
 	left = want.minus(Counters{Sequence: sequence.Next(stat), Version: int64(uint32(stat.Version))})
 	room := min(maxAdvanceTxnBytes, c.MaxBuffer()/2)
 	opBytes := 50 + len(c.Absolute(path))

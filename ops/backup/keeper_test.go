@@ -339,12 +339,3 @@ func TestImportOnlyWarnsOfTheRefusedVersionOfAGroup(t *testing.T) {
 	_, err := backup.Apply(t.Context(), dial(t, servers), treeOf(t, "path: /r\nversion: 1"), opts)
 	assert.NoError(t, err, "Apply")
 }
-
-// ClickHouse Keeper exports a counter with children as empty. Other servers recognize it only if it is null.
-func TestCounterFromKeeperSurvivesAFurtherCopy(t *testing.T) {
-	_, c := startWithAuth(t, alice)
-	must.Get(backup.Apply(t.Context(), c, treeOf(t, "path: /r\nversion: 3", "path: /r/child"), backup.ImportOptions{}))(t)
-
-	must.Get(backup.Apply(t.Context(), c, &backup.Subtree{Conn: c, Path: "/r"}, backup.ImportOptions{Path: "/copy"}))(t)
-	assert.EqualValues(t, 3, must.Get(c.Stat(t.Context(), "/copy"))(t).Version, "version of the second copy")
-}

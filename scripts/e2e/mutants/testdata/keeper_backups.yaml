@@ -74,10 +74,3 @@
   new: if false {
   package: ./internal/ops/journal
   test: TestUndoRestoresTheVersionOfAnEmptyParentOnlyOnKeeper
-
-- promise: A counter from ClickHouse Keeper survives a further copy.
-  file: ops/backup/counters.go
-  old: 'len(data) == 0 && stat.NumChildren > 0'
-  new: 'len(data) < 0'
-  package: ./ops/backup
-  test: TestCounterFromKeeperSurvivesAFurtherCopy
