@@ -3,10 +3,7 @@ package mutation
 import (
 	"encoding/json"
 	"fmt"
-	"strconv"
 	"strings"
-
-	"github.com/tidwall/gjson"
 
 	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
@@ -39,43 +36,13 @@ func CheckField(data []byte, field content.FieldPath, typed, value string) error
 		return fmt.Errorf("%w %s: %s", content.ErrBadField, fieldName(keys...), SplitKeyAdvice(quoted+"=VALUE"))
 	}
 
-	newType := impliedType(value)
-	if newType == "" || !json.Valid(data) {
+	change, ok := content.FindTypeChange(data, field, value)
+	if !ok {
 		return nil
 	}
 
-	// The value may have megabytes, so only the keys on the way to the field are decoded.
-	old := gjson.ParseBytes(data)
-	for i, key := range keys {
-		switch {
-		case old.IsObject(), old.IsArray():
-			old = memberOf(old, key)
-		case old.Type == gjson.Null, i == 0:
-			return nil
-		default:
-			return &TypeChangeError{Field: fieldName(keys[:i]...), Old: typeOf(old), New: "an object"}
-		}
-	}
-
-	if old.Type == gjson.Null || newType == typeOf(old) {
-		return nil
-	}
-	return &TypeChangeError{Field: fieldName(keys...), Old: typeOf(old), New: newType, NeedsQuotes: old.Type == gjson.String}
-}
-
-// memberOf returns the member of an object or the element of an array that key names, or else null. Like most parsers,
-// it takes the last occurrence of a repeated key.
-func memberOf(parent gjson.Result, key string) (member gjson.Result) {
-	if n, err := strconv.Atoi(key); err == nil && parent.IsArray() {
-		key = strconv.Itoa(n) // without leading zeros
-	}
-
-	for name, value := range parent.ForEach {
-		if name.String() == key {
-			member = value
-		}
-	}
-	return member
+	needsQuotes := change.Depth == len(keys) && change.Old == content.StringType
+	return &TypeChangeError{Field: fieldName(keys[:change.Depth]...), Old: change.Old, New: change.New, NeedsQuotes: needsQuotes}
 }
 
 // QuoteSplitKey reports whether field is missing from data because its name splits an existing key at the key's dots.
@@ -110,33 +77,6 @@ func hasField(data []byte, name string) bool {
 		_, err = content.Field(data, field)
 	}
 	return err == nil
-}
-
-// impliedType returns the type that SetField gives a bare value. It returns "" if the value's syntax shows which
-// type the user wants.
-func impliedType(value string) string {
-	if !json.Valid([]byte(value)) {
-		return "a string"
-	}
-	if v := gjson.Parse(value); v.Type == gjson.Number || v.IsBool() {
-		return typeOf(v)
-	}
-	return ""
-}
-
-// typeOf describes the type of a value that is not null.
-func typeOf(v gjson.Result) string {
-	switch {
-	case v.IsObject():
-		return "an object"
-	case v.IsArray():
-		return "an array"
-	case v.IsBool():
-		return "a boolean"
-	case v.Type == gjson.Number:
-		return "a number"
-	}
-	return "a string"
 }
 
 var plainKeyRegexp = lazyregexp.New(`^\w+$`)

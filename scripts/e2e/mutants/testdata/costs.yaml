@@ -162,7 +162,7 @@
   test: TestDiffParsesFileOnce
 
 - promise: The check of a field does not decode the whole value.
-  file: cmd/internal/data/mutation/field_check.go
+  file: internal/ops/content/field_type.go
   old: old := gjson.ParseBytes(data)
   new: old := gjson.ParseBytes(data); _ = old.Value()
   package: ./cmd/internal/data/mutation

@@ -99,7 +99,7 @@
   test: TestVersionCheckIsOptionalWhenRemovingZnode
 
 - promise: A bare value does not change the type of a field.
-  file: cmd/internal/data/mutation/field_check.go
+  file: internal/ops/content/field_type.go
   old: 'newType == typeOf(old) {'
   new: 'true {'
   package: ./cmd/internal/znode
