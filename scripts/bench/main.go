@@ -166,7 +166,11 @@ func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(pa
 
 // benchNewestApache calls bench with the newest Apache ZooKeeper, unless the options name a distribution or need none.
 func benchNewestApache(ctx context.Context, o options) (err error) {
-	if o.apacheDir == "" && slices.Contains(o.engines, engineApache) {
+	needsApache := slices.Contains(o.engines, engineApache) ||
+		slices.ContainsFunc([]string{"chores", "curator", "disk", "fleet", "walks"}, func(part string) bool {
+			return slices.Contains(o.only, part)
+		})
+	if o.apacheDir == "" && needsApache {
 		if o.apacheDir, err = os.MkdirTemp("", "zooctl-bench-"); err != nil {
 			return err
 		}
