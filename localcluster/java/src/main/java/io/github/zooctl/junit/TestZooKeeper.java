@@ -1,5 +1,7 @@
 package io.github.zooctl.junit;
 
+import static java.util.stream.Collectors.toList;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -177,11 +179,11 @@ public class TestZooKeeper implements AutoCloseable {
   }
 
   private static List<Integer> numbers(Map<String, Object> reply) {
-    return Json.<List<Long>>cast(reply.get("servers")).stream().map(Long::intValue).toList();
+    return Json.<List<Long>>cast(reply.get("servers")).stream().map(Long::intValue).collect(toList());
   }
 
   private List<Long> disturb(String op, Map<String, ?> fields) {
-    return Json.<List<String>>cast(call(op, fields).get("sessions")).stream().map(id -> Long.parseUnsignedLong(id.substring(2), 16)).toList();
+    return Json.<List<String>>cast(call(op, fields).get("sessions")).stream().map(id -> Long.parseUnsignedLong(id.substring(2), 16)).collect(toList());
   }
 
   private Map<String, Object> call(String op, Map<String, ?> fields) {
