@@ -144,25 +144,23 @@ func (s *supervisor) configureMembers(peerListeners []net.Listener) []*node {
 			secure = s.State.SecurePorts[i]
 		}
 		all = append(all, &node{
-			state: "stopped",
-			nodeConfig: nodeConfig{
-				id:                i + 1,
-				dir:               nodeDir(s.Dir, i+1),
-				peers:             peers,
-				secret:            s.secret,
-				distDir:           s.State.Dist,
-				host:              s.State.bindHost(),
-				port:              port,
-				clientAddr:        address(s.State.localHost(), port),
-				seeded:            s.State.Seeded,
-				skipACL:           s.State.SkipACL,
-				containerInterval: s.State.ContainerInterval,
-				tick:              s.State.Tick,
-				superDigest:       s.State.SuperDigest,
-				securePort:        secure,
-				tlsDir:            tlsDir(s.Dir),
-				noSync:            s.NoSync,
-			},
+			state:             "stopped",
+			id:                i + 1,
+			dir:               nodeDir(s.Dir, i+1),
+			peers:             peers,
+			secret:            s.secret,
+			distDir:           s.State.Dist,
+			host:              s.State.bindHost(),
+			port:              port,
+			clientAddr:        address(s.State.localHost(), port),
+			seeded:            s.State.Seeded,
+			skipACL:           s.State.SkipACL,
+			containerInterval: s.State.ContainerInterval,
+			tick:              s.State.Tick,
+			superDigest:       s.State.SuperDigest,
+			securePort:        secure,
+			tlsDir:            tlsDir(s.Dir),
+			noSync:            s.NoSync,
 		})
 	}
 	return all

@@ -15,7 +15,7 @@ import (
 func firstBatchSize(op wire.Op, small, large int) int {
 	c := &Conn{cfg: Config{MaxBuffer: MaxRequest}, budget: newReadBudget(MaxRequest)}
 	newPass := func(op wire.Op, n int) *readPass {
-		p := &readPass{bulkReader: bulkReader{c: c}, reads: []wire.Op{op}}
+		p := &readPass{c: c, reads: []wire.Op{op}}
 		for range n {
 			p.unread = append(p.unread, &Visit{Path: "/a"})
 		}

@@ -45,7 +45,7 @@ func TestStratifiedShuffleSamplesTheWholeListEvenly(t *testing.T) {
 // It returns the peak number of bytes in flight and the number of batches.
 func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, batches int) {
 	c := &Conn{cfg: Config{MaxBuffer: MaxRequest}, budget: newReadBudget(MaxRequest)}
-	p := readPass{bulkReader: bulkReader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, useMultiRead: true}
+	p := readPass{c: c, reads: []wire.Op{wire.OpGetData}, unread: all, useMultiRead: true}
 	p.prepare(random)
 
 	type sent struct {

@@ -195,7 +195,7 @@ func (r *atomicRead) receive(ctx context.Context, k *call) {
 
 	switch {
 	case r.single && (err == nil || isZnodeError(err)):
-		v := &Visit{Path: r.paths[0], Found: Found{Err: err}}
+		v := &Visit{Path: r.paths[0], Err: err}
 		if err == nil {
 			r.err = v.storeReply(wire.OpGetData, body)
 		}
@@ -225,7 +225,7 @@ func decodeReads(d *wire.Decoder, s *zkTransport, op wire.Op, paths []string) ([
 			return nil, ErrTooLarge
 		}
 
-		v := &Visit{Path: path, Found: Found{Err: s.applyReplyCode(m.Err, false)}}
+		v := &Visit{Path: path, Err: s.applyReplyCode(m.Err, false)}
 		switch {
 		case v.Err != nil && !isZnodeError(v.Err):
 			return nil, v.Err

@@ -99,7 +99,7 @@ func (i *importer) acceptsAnyACL(n Node) bool { return n.AnyACL || i.Ignore.ACL 
 // compareNode decides what to do with the source znode n, given the data and ACL read from the destination.
 func (i *importer) compareNode(ctx context.Context, n sourceNode, f ops.Found, acl ops.FoundACL) (comparison, error) {
 	f.Err = cmp.Or(f.Err, acl.Err)
-	actionOnly := func(a Action) (comparison, error) { return comparison{task: task{action: a}}, nil }
+	actionOnly := func(a Action) (comparison, error) { return comparison{action: a}, nil }
 	switch {
 	case i.ignored.covers(n.Path), n.Omitted: // call covers first, so that the pattern's match is always recorded
 		return actionOnly(Keep)
@@ -108,7 +108,7 @@ func (i *importer) compareNode(ctx context.Context, n sourceNode, f ops.Found, a
 	case n.Denied:
 		return actionOnly(Denied)
 	case errors.Is(f.Err, ops.ErrNoNode):
-		return comparison{task: task{action: Create, accessible: true, trimNewline: i.Ignore.Newline}}, nil
+		return comparison{action: Create, accessible: true, trimNewline: i.Ignore.Newline}, nil
 	case errors.Is(f.Err, ops.ErrNoAuth):
 		return i.compareUnreadable(ctx, n)
 	case f.Err != nil:
@@ -173,5 +173,5 @@ func (i *importer) compareUnreadable(ctx context.Context, n sourceNode) (compari
 	if errors.Is(err, ops.ErrNoAuth) { // some servers require the read permission for Exists
 		err = nil
 	}
-	return comparison{task: task{action: Unread, closed: i.closesSubtree(n)}, mzxid: stat.Mzxid}, err
+	return comparison{action: Unread, closed: i.closesSubtree(n), mzxid: stat.Mzxid}, err
 }

@@ -284,7 +284,7 @@ func (s *snapshot) filter(scan iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit,
 				continue
 			}
 			if err == nil && s.omit.covers(v.Path) {
-				v = ops.Visit{Path: v.Path, Found: ops.Found{Stat: ops.Stat{Czxid: v.Stat.Czxid}}}
+				v = ops.Visit{Path: v.Path, Stat: ops.Stat{Czxid: v.Stat.Czxid}}
 			}
 
 			if !yield(v, err) {
@@ -349,7 +349,7 @@ func (s *snapshot) store(v ops.Visit) error {
 
 // absent returns the entry of snapshot.changed for a znode that does not exist.
 func absent(path string) ops.Visit {
-	return ops.Visit{Path: path, Found: ops.Found{Err: ops.ErrNoNode}}
+	return ops.Visit{Path: path, Err: ops.ErrNoNode}
 }
 
 // storedSize estimates the memory used by a znode in snapshot.changed, in bytes.

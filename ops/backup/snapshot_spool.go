@@ -144,7 +144,7 @@ func decodeVisit(frame []byte) (ops.Visit, error) {
 	var znode wire.CreateRequest
 	znode.Decode(&d)
 
-	v := ops.Visit{Path: znode.Path, Found: ops.Found{Data: znode.Data, Children: d.Strings()}}
+	v := ops.Visit{Path: znode.Path, Data: znode.Data, Children: d.Strings()}
 	if len(znode.ACL) > 0 {
 		v.ACL = znode.ACL
 	}

@@ -40,7 +40,7 @@ func TestFastPathOfYAMLExportProducesSameOutputAsYAMLLibrary(t *testing.T) {
 
 	simple := 0
 	for i := range 5000 {
-		r := record{Path: "/a", Null: i%3 == 0, Ephemeral: i%5 == 0, Counters: Counters{Sequence: int64(i % 7), Version: int64(i%4 - 1)}}
+		r := record{Path: "/a", Null: i%3 == 0, Ephemeral: i%5 == 0, Sequence: int64(i % 7), Version: int64(i%4 - 1)}
 		switch i % 3 {
 		case 0:
 			r.Path += word()

@@ -47,7 +47,7 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(st
 					continue
 				}
 
-				c := Change{Time: e.Time, Kind: e.Kind, Entry: Entry{ID: ops.Base(e.Path), Data: e.Data, Since: e.Stat.Created()}}
+				c := Change{Time: e.Time, Kind: e.Kind, ID: ops.Base(e.Path), Data: e.Data, Since: e.Stat.Created()}
 				if !yield(c, nil) {
 					return
 				}

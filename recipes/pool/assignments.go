@@ -241,15 +241,13 @@ func (w *worker) loadAssignments(ctx context.Context, fresh []string, version in
 		j := &assignment{
 			entry:        e,
 			payloadCzxid: payload.Stat.Czxid,
-			Job: Job{
-				Task:    e.id,
-				Payload: payload.Data,
-				Line:    e.desc.Line,
-				Try:     e.desc.Failed + e.desc.Later + 1,
-				Node:    w.descriptorPath(e),
-				Fence:   e.stat.Czxid,
-				Output:  w.settings.Output,
-			},
+			Task:         e.id,
+			Payload:      payload.Data,
+			Line:         e.desc.Line,
+			Try:          e.desc.Failed + e.desc.Later + 1,
+			Node:         w.descriptorPath(e),
+			Fence:        e.stat.Czxid,
+			Output:       w.settings.Output,
 		}
 		j.verifiedVersion.Store(version)
 		w.assignments.add(j)

@@ -30,7 +30,7 @@ func TestLimitCountsFromTheStartOfTheCommand(t *testing.T) {
 		"slow command":          {errLimit, 200 * time.Millisecond, "600", "the command took longer than 200ms"},
 		"canceled by a wrapper": {context.Canceled, time.Hour, "600", "context canceled"},
 	} {
-		w := &worker{WorkerOptions: WorkerOptions{Limit: test.limit}}
+		w := &worker{Limit: test.limit}
 		w.Do = func(ctx context.Context, j Job) Ending {
 			ctx, cancel := context.WithCancelCause(ctx)
 			defer cancel(nil)
@@ -50,7 +50,7 @@ func TestLimitCountsFromTheStartOfTheCommand(t *testing.T) {
 func TestLaterCommandsOfATaskShareItsLimit(t *testing.T) {
 	t.Parallel()
 
-	w := &worker{WorkerOptions: WorkerOptions{Limit: time.Hour}}
+	w := &worker{Limit: time.Hour}
 	w.Do = func(ctx context.Context, j Job) Ending {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)

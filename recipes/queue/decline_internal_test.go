@@ -27,7 +27,7 @@ func newDecliningFleet(t *testing.T, conn *ops.Conn) (workers [3]*worker, item *
 	t.Helper()
 	ctx, q := t.Context(), must.Get(Open(conn, Place{Path: "/q"}))(t)
 	for i := range workers {
-		w := &worker{q: q, WorkOptions: WorkOptions{Tries: 4}, standing: job.NewStanding()}
+		w := &worker{q: q, Tries: 4, standing: job.NewStanding()}
 		w.node, workers[i] = must.Get(q.register(ctx, recipelayout.QueueWorkers, ""))(t), w
 		if i > 0 {
 			makeSuspect(t, w)

@@ -60,7 +60,7 @@ func TestChecksFollowTheStateOfTheJob(t *testing.T) {
 
 	for _, tt := range tests {
 		r := &run{
-			Command:    Command{OnSuspend: tt.onSuspend, Grace: time.Hour, Liveness: &Liveness{}},
+			OnSuspend: tt.onSuspend, Grace: time.Hour, Liveness: &Liveness{},
 			supervisor: idleSupervisor{},
 			forwarded:  map[syscall.Signal]bool{},
 			checks: livenessChecks{

@@ -299,7 +299,7 @@ func TestFailoverBenchmarkRecordsServerAndLatencyOfEachWrite(t *testing.T) {
 	defer cancel()
 
 	acks, done := make(chan ackedWrite), make(chan struct{})
-	w := &failoverWriter{rawSession: rawSession{addr: addr, replyTimeout: testwait.Timeout}, path: "/w", acks: acks}
+	w := &failoverWriter{addr: addr, replyTimeout: testwait.Timeout, path: "/w", acks: acks}
 	go func() {
 		defer close(done)
 		w.run(ctx)

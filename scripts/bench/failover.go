@@ -66,7 +66,7 @@ func (e *ensemble) measureFailover(ctx context.Context) (time.Duration, error) {
 			continue
 		}
 		writers++
-		w := &failoverWriter{rawSession: rawSession{addr: n.Address}, path: fmt.Sprintf("/bench-failover-%d", n.ID), acks: marks}
+		w := &failoverWriter{addr: n.Address, path: fmt.Sprintf("/bench-failover-%d", n.ID), acks: marks}
 		go func() { // exits when ctx is cancelled; the deferred function waits for it
 			w.run(ctx)
 			done <- struct{}{}

@@ -111,7 +111,7 @@ func (f *footprint) add(pid int) error {
 	f.processes, f.threads = f.processes+1, f.threads+len(threads)
 	for _, thread := range threads {
 		children, _ := os.ReadFile(thread + "/children") // the thread may have ended
-		for _, child := range strings.Fields(string(children)) {
+		for child := range strings.FieldsSeq(string(children)) {
 			pid, _ := strconv.Atoi(child) // the kernel writes numbers
 			if err := f.add(pid); err != nil {
 				return err

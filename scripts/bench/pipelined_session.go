@@ -31,7 +31,7 @@ type pipelinedSession struct {
 }
 
 func newPipelinedSession(ctx context.Context, server string) (*pipelinedSession, error) {
-	s := &pipelinedSession{rawSession: rawSession{addr: server, replyTimeout: sessionTimeout}}
+	s := &pipelinedSession{addr: server, replyTimeout: sessionTimeout}
 	if err := s.connect(ctx); err != nil {
 		s.disconnect()
 		return nil, fmt.Errorf("no session with %s: %w", server, err)

@@ -84,7 +84,7 @@ func measureReactions(ctx context.Context, o *options, e *ensemble, f *sampleSet
 
 			path := fmt.Sprintf("/reaction%d-%d", i, size)
 			bed := testbed{dir: dir + path, zooctl: zooctl, servers: strings.Join(e.Servers, ",")}
-			waiting := &reactingFleet{fleet: fleet{size: size, path: path, bed: bed}}
+			waiting := &reactingFleet{size: size, path: path, bed: bed}
 			if err := waiting.measureReaction(ctx, r, f); err != nil {
 				return fmt.Errorf("%s with %d processes: %w", r.title, size, err)
 			}

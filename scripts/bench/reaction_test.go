@@ -73,7 +73,7 @@ func TestFleetReactsToEveryBenchmarkEvent(t *testing.T) {
 		t.Run(r.title, func(t *testing.T) {
 			t.Parallel()
 			bed := testbed{dir: filepath.Join(t.TempDir(), "fleet"), zooctl: zooctl, servers: server}
-			f := &reactingFleet{fleet: fleet{size: 2, path: fmt.Sprint("/reaction", i), bed: bed}}
+			f := &reactingFleet{size: 2, path: fmt.Sprint("/reaction", i), bed: bed}
 
 			var got sampleSet
 			require.NoError(t, f.measureReaction(t.Context(), r, &got), "measure the reaction")

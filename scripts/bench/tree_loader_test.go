@@ -16,7 +16,7 @@ func TestBenchmarkSetupCreatesTheRequestedNumberOfZnodes(t *testing.T) {
 	require.NoError(t, err)
 	defer conn.Close()
 
-	l := &treeLoader{rawSession: rawSession{addr: server, replyTimeout: testwait.Timeout}}
+	l := &treeLoader{addr: server, replyTimeout: testwait.Timeout}
 	require.NoError(t, l.connect(t.Context()))
 	defer l.disconnect()
 	for _, dir := range []string{"/flat", "/deep"} {

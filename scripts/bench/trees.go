@@ -95,7 +95,7 @@ func createTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeComma
 	if err != nil {
 		return err
 	}
-	l := &treeLoader{rawSession: rawSession{addr: leader.Address}}
+	l := &treeLoader{addr: leader.Address}
 	if err := l.connect(ctx); err != nil {
 		return err
 	}

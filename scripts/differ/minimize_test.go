@@ -52,7 +52,7 @@ func TestReplyComparisonIgnoresRootPathAndExactZxidValues(t *testing.T) {
 		tp := newOutcomeLog(name, false)
 		for _, z := range zxids {
 			tp.beginStep()
-			tp.recordReply(wire.OpCreate, reply{ReplyHeader: wire.ReplyHeader{Xid: 1, Zxid: z}, Body: wire.AppendString(nil, name+"/a")}, true, 0)
+			tp.recordReply(wire.OpCreate, reply{Xid: 1, Zxid: z, Body: wire.AppendString(nil, name+"/a")}, true, 0)
 		}
 		return strings.Join(tp.normalizedLines(), "\n")
 	}

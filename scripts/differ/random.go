@@ -253,7 +253,7 @@ func (g generator) watches() wire.Record {
 		}
 		return all
 	}
-	return &wire.SetWatches2{SetWatches: wire.SetWatches{Data: some(g.oneShot), Exist: some(g.oneShot), Child: some(g.oneShot)},
+	return &wire.SetWatches2{Data: some(g.oneShot), Exist: some(g.oneShot), Child: some(g.oneShot),
 		Persistent: some(g.persistent), Recursive: some(g.recursive)}
 }
 

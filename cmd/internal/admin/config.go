@@ -125,14 +125,12 @@ func membersView(m *health.Members) render.View {
 
 	return render.Listed[memberJSON]{
 		Value: all,
-		Table: render.Table[memberJSON]{
-			Rows: render.Rows(all.Servers),
-			Columns: []render.Column[memberJSON]{
-				{Name: "id", Cell: func(s memberJSON) any { return s.ID }},
-				{Name: "type", Cell: func(s memberJSON) any { return s.Role }},
-				{Name: "peer", Cell: func(s memberJSON) any { return s.Peer }},
-				{Name: "client", Cell: func(s memberJSON) any { return orDash(s.Client) }},
-			},
+		Rows:  render.Rows(all.Servers),
+		Columns: []render.Column[memberJSON]{
+			{Name: "id", Cell: func(s memberJSON) any { return s.ID }},
+			{Name: "type", Cell: func(s memberJSON) any { return s.Role }},
+			{Name: "peer", Cell: func(s memberJSON) any { return s.Peer }},
+			{Name: "client", Cell: func(s memberJSON) any { return orDash(s.Client) }},
 		},
 	}
 }

@@ -159,15 +159,13 @@ func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	type row = datadir.Finding
 	return render.Listed[row]{
 		Value: value,
-		Table: render.Table[row]{
-			Rows: render.Rows(rows),
-			Columns: []render.Column[row]{
-				{Name: "severity", Cell: func(f row) any { return string(f.Severity) }},
-				{Name: "file", Cell: func(f row) any { return f.File }},
-				{Name: "offset", Cell: func(f row) any { return f.Offset }},
-				{Name: "problem", Cell: func(f row) any { return f.Problem }},
-				{Name: "remedy", Cell: func(f row) any { return f.Remedy }},
-			},
+		Rows:  render.Rows(rows),
+		Columns: []render.Column[row]{
+			{Name: "severity", Cell: func(f row) any { return string(f.Severity) }},
+			{Name: "file", Cell: func(f row) any { return f.File }},
+			{Name: "offset", Cell: func(f row) any { return f.Offset }},
+			{Name: "problem", Cell: func(f row) any { return f.Problem }},
+			{Name: "remedy", Cell: func(f row) any { return f.Remedy }},
 		},
 	}
 }

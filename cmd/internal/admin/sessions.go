@@ -216,12 +216,10 @@ func sessionPathsView(s sessionJSON) render.View {
 
 	return render.Listed[row]{
 		Value: s,
-		Table: render.Table[row]{
-			Rows: render.Rows(rows),
-			Columns: []render.Column[row]{
-				{Name: "held", Cell: func(r row) any { return r.kind }},
-				{Name: "path", Cell: func(r row) any { return render.Path(r.path) }},
-			},
+		Rows:  render.Rows(rows),
+		Columns: []render.Column[row]{
+			{Name: "held", Cell: func(r row) any { return r.kind }},
+			{Name: "path", Cell: func(r row) any { return render.Path(r.path) }},
 		},
 	}
 }

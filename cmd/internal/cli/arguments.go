@@ -46,14 +46,14 @@ type argumentResolver struct {
 // interpret what the user typed. The declared kind of each argument says whether it is a znode, a local file or a
 // location. For example, the znode argument prod:/app becomes /app, and selects the context prod as --context would.
 func (c *argumentChecker) resolveArguments(cmd *cobra.Command) (err error) {
-	l := argumentResolver{Reader: argument.Reader{
+	l := argumentResolver{
 		Getenv:    c.shell.Getenv,
 		Dir:       c.shell.Dir,
 		AfterCd:   c.shell.Dir != "/" || c.shell.PreviousDir != "",
 		AtPrompt:  c.shell.AtPrompt(),
 		OnlyReads: spec.OnlyReads(cmd),
 		KeepSlash: cmd.Flags().Changed("sequential"),
-	}}
+	}
 
 	args := ownArguments(cmd) // modified in place: cobra later passes this same slice to the command
 	declared := spec.Of(cmd)

@@ -53,7 +53,7 @@ func (s *Sessions) newSessions() *target.Sessions {
 		AllowDeparture: s.allowOfflineExit,
 		WaitLeft:       s.line.WaitLeft,
 		OnOutage:       s.reportOutage,
-		Loop:           session.Loop[*ops.Conn]{Outages: s.outages},
+		Outages:        s.outages,
 	}
 	source.Dial, source.OnChange = source.OpenForLoop, func(c session.Change) {
 		stderrIsQueued.Store(true)

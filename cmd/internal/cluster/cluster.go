@@ -49,17 +49,15 @@ func nodeTable(s localcluster.Status) render.View {
 	type node = localcluster.NodeStatus
 	return render.Listed[node]{
 		Value: s,
-		Table: render.Table[node]{
-			Rows: render.Rows(s.Nodes),
-			Columns: []render.Column[node]{
-				{Name: "id", Cell: func(n node) any { return n.ID }},
-				{Name: "server", Cell: func(n node) any { return n.Address }},
-				{Name: "role", Cell: func(n node) any { return serverStateCell(n.State) }},
-				{Name: "pid", Cell: func(n node) any { return numberOrDash(n.PID) }},
-				{Name: "zxid", Cell: func(n node) any { return cmp.Or(n.Zxid, "-") }},
-				{Name: "faults", Cell: func(n node) any { return cmp.Or(n.Faults(), "-") }},
-				{Name: "version", Wide: true, Cell: func(n node) any { return cmp.Or(n.Version, "-") }},
-			},
+		Rows:  render.Rows(s.Nodes),
+		Columns: []render.Column[node]{
+			{Name: "id", Cell: func(n node) any { return n.ID }},
+			{Name: "server", Cell: func(n node) any { return n.Address }},
+			{Name: "role", Cell: func(n node) any { return serverStateCell(n.State) }},
+			{Name: "pid", Cell: func(n node) any { return numberOrDash(n.PID) }},
+			{Name: "zxid", Cell: func(n node) any { return cmp.Or(n.Zxid, "-") }},
+			{Name: "faults", Cell: func(n node) any { return cmp.Or(n.Faults(), "-") }},
+			{Name: "version", Wide: true, Cell: func(n node) any { return cmp.Or(n.Version, "-") }},
 		},
 	}
 }

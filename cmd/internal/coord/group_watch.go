@@ -74,7 +74,7 @@ func (m memberChange) sign() string {
 func memberChanges(changes iter.Seq2[members.Change, error]) iter.Seq2[memberChange, error] {
 	return func(yield func(memberChange, error) bool) {
 		for c, err := range changes {
-			m := memberChange{Time: c.Time, Kind: changeLabels[c.Kind].word, member: member{ID: c.ID}}
+			m := memberChange{Time: c.Time, Kind: changeLabels[c.Kind].word, ID: c.ID}
 			if c.Kind != watch.Deleted {
 				m.setDetails(c.Entry)
 			}

@@ -37,7 +37,7 @@ func logOf(width int, entries ...LogEntry) testLog {
 			e.Time = noon
 		}
 	}
-	return testLog{Stream: Stream[LogEntry]{Events: Rows(entries)}, width: func() int { return width }}
+	return testLog{Events: Rows(entries), width: func() int { return width }}
 }
 
 func terminalAtNoon() Printer {

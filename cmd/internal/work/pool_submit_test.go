@@ -7,13 +7,11 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/zooctl/zooctl/recipes/pool"
 )
 
 func TestReadJSONTasksDoesNotLeakFieldsOfOneTaskIntoOthers(t *testing.T) {
 	t.Parallel()
-	s := submission{Task: pool.Task{Tags: []string{"gpu"}, After: []string{"x"}}}
+	s := submission{Tags: []string{"gpu"}, After: []string{"x"}}
 	tasks, err := s.readJSONTasks(strings.NewReader(`{} {"tags":["cpu"],"after":["y"]} {}`))
 	require.NoError(t, err)
 	got := ""

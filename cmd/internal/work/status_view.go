@@ -41,7 +41,8 @@ func statusView(a *cli.App, root string, r *status.Report) render.View {
 
 	table := render.Table[status.Recipe]{Rows: render.Rows(r.Jobs), Columns: shown.columns()}
 	return statusTable{
-		Listed:         render.Listed[status.Recipe]{Value: value, Table: table},
+		Value:          value,
+		Table:          table,
 		hasDecodedName: shown.decodesNames && slices.ContainsFunc(r.Jobs, isDecoded),
 	}
 }

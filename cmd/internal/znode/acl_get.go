@@ -69,5 +69,5 @@ func aclView(all []znodeACL, withPath bool) render.View {
 		columns = slices.Insert(columns, 0, render.Column[row]{Name: "path", Cell: func(r row) any { return render.Path(r.path) }})
 	}
 
-	return render.Listed[row]{Value: value, Table: render.Table[row]{Rows: render.Rows(rows), Columns: columns}}
+	return render.Listed[row]{Value: value, Rows: render.Rows(rows), Columns: columns}
 }

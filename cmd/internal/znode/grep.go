@@ -184,7 +184,7 @@ func (g *grepFlags) matchView(matcher *grep.Matcher, found iter.Seq2[grep.Match,
 	case g.noPath:
 		return render.Table[grep.Match]{Rows: found, Columns: columns[2:]}
 	}
-	return searchResults{Table: render.Table[grep.Match]{Rows: found, Columns: columns}, matcher: matcher}
+	return searchResults{Rows: found, Columns: columns, matcher: matcher}
 }
 
 // searchResults is a table of matching lines that implements [render.Search].

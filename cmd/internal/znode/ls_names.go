@@ -25,7 +25,7 @@ func isHumanOutput(a *cli.App) bool { return a.IO.Terminal && a.IO.Output == "te
 func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 	style := func(e ops.Entry) palette.Style { return znodeNameStyle(e.Stat) }
 	return render.Names[ops.Entry]{
-		Table: render.Table[ops.Entry]{Rows: found},
+		Rows:  found,
 		Style: style,
 		Label: func(e ops.Entry) (name, mark string) {
 			name = e.Name

@@ -219,10 +219,8 @@ func transactionView(steps []txnStep, results []wire.MultiResult) render.View {
 		}
 	}
 	return render.Listed[txnStep]{
-		Value: steps,
-		Table: render.Table[txnStep]{
-			Rows:    render.Rows(created),
-			Columns: []render.Column[txnStep]{{Name: "path", Cell: func(s txnStep) any { return s.Path }}},
-		},
+		Value:   steps,
+		Rows:    render.Rows(created),
+		Columns: []render.Column[txnStep]{{Name: "path", Cell: func(s txnStep) any { return s.Path }}},
 	}
 }

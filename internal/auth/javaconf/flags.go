@@ -83,7 +83,7 @@ func (l *Loader) addFlagFile(file, text string) error {
 			if _, named := flagFileOf(word); named {
 				return errorAt(line, "a JVM argument file cannot include another argument file")
 			}
-			if err := l.addFlag(word, Setting{File: file, Property: Property{Line: line}}); err != nil {
+			if err := l.addFlag(word, Setting{File: file, Line: line}); err != nil {
 				return err
 			}
 		}

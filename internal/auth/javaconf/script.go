@@ -67,7 +67,7 @@ func (l *Loader) addScript(file, text string) error {
 		if v.evalErr != nil {
 			return needsShellError(v.line, v.evalErr)
 		}
-		if err := l.addVariable(name, v.value, Setting{File: file, Property: Property{Line: v.line}}); err != nil {
+		if err := l.addVariable(name, v.value, Setting{File: file, Line: v.line}); err != nil {
 			return err
 		}
 	}

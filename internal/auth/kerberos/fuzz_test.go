@@ -67,7 +67,7 @@ func FuzzReplies(f *testing.F) {
 
 	key := types.EncryptionKey{KeyType: aes128, KeyValue: make([]byte, 16)}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		h := handshake{credential: credential{Key: key}}
+		h := handshake{Key: key}
 		_, proof := h.verify(data)
 		_, offer := h.chooseLayer(data)
 		var reply kdcReply

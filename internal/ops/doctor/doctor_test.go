@@ -291,7 +291,7 @@ func TestDoctorReportsOnlyNearlyFullHardQuotas(t *testing.T) {
 func TestDoctorReportsStoredResultsOnlyForPools(t *testing.T) {
 	s := newExamination(&Servers{}, Options{})
 	for path, children := range map[string][]string{"/pool": {"dead", "done", "given", "leader", "tasks", "waiting", "workers"}, "/app": {"dead", "done"}} {
-		parent := &parentZnode{znode: znode{path: path, children: children}}
+		parent := &parentZnode{path: path, children: children}
 		parent.add(s, &znode{path: path + "/done", stat: ops.Stat{NumChildren: 6000}})
 		parent.add(s, &znode{path: path + "/dead", stat: ops.Stat{NumChildren: 6000}})
 		s.finishParent(parent)

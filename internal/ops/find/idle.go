@@ -63,7 +63,7 @@ func (f *Filter) yieldIdle(ctx context.Context, conn *ops.Conn, roots []string, 
 	for _, c := range candidates {
 		switch {
 		case f.idle.isOld(c.activity.lastZxid):
-			if !yield(ops.Visit{Path: c.path, Depth: *f.maxDepth, Found: ops.Found{Stat: c.stat}}, nil) {
+			if !yield(ops.Visit{Path: c.path, Depth: *f.maxDepth, Stat: c.stat}, nil) {
 				return
 			}
 		case !f.idle.isNew(c.activity.lastZxid):

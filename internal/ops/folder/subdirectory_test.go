@@ -19,7 +19,7 @@ func TestReadingASubdirectoryOfAnExportReturnsItsACLsAndMetadata(t *testing.T) {
 	dir, long, restricted := filepath.Join(t.TempDir(), "conf"), "/"+strings.Repeat("x", 300), []string{"digest:ann:h:r"}
 	_, err := folder.Write(dir, "/app", iterate([]folder.Znode{
 		{Ignored: []string{"/app/*/locks"}},
-		{Path: "/.db", ACL: restricted, Meta: folder.Meta{Sequence: 7}},
+		{Path: "/.db", ACL: restricted, Sequence: 7},
 		{Path: "/.db/locks", Absence: folder.Omitted},
 		{Path: "/.db" + long, Data: []byte("1"), ACL: restricted},
 		{Path: "/.db/zknode.data", Data: []byte("2")},
@@ -32,7 +32,7 @@ func TestReadingASubdirectoryOfAnExportReturnsItsACLsAndMetadata(t *testing.T) {
 	t.Chdir(link)
 
 	want := []folder.Znode{
-		{ACL: restricted, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/*/locks"}},
+		{ACL: restricted, Sequence: 7, Ignored: []string{"/app/*/locks"}},
 		{Path: "/locks", Absence: folder.Omitted},
 		{Path: long, Data: []byte("1"), ACL: restricted},
 		{Path: "/zknode.data", Data: []byte("2")},
@@ -106,7 +106,7 @@ func TestOverwritingAnExportDirectoryPreservesDotFiles(t *testing.T) {
 func TestReadingADirectoryLoadsACLsExportedToItsSubdirectory(t *testing.T) {
 	dir, long, restricted := t.TempDir(), "/"+strings.Repeat("x", 300), []string{"digest:ann:h:r"}
 	_, err := folder.Write(filepath.Join(dir, "db"), "/app/db", iterate([]folder.Znode{
-		{ACL: restricted, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}},
+		{ACL: restricted, Sequence: 7, Ignored: []string{"/app/db/lock*"}},
 		{Path: "/locks", Absence: folder.Omitted},
 		{Path: "/password", Data: []byte("1"), ACL: restricted},
 		{Path: long, Data: []byte("2")},
@@ -115,7 +115,7 @@ func TestReadingADirectoryLoadsACLsExportedToItsSubdirectory(t *testing.T) {
 
 	want := []folder.Znode{
 		{AnyData: true},
-		{Path: "/db", ACL: restricted, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}, Origin: "/app/db"},
+		{Path: "/db", ACL: restricted, Sequence: 7, Ignored: []string{"/app/db/lock*"}, Origin: "/app/db"},
 		{Path: "/db/locks", Absence: folder.Omitted},
 		{Path: "/db/password", Data: []byte("1"), ACL: restricted},
 		{Path: "/db" + long, Data: []byte("2")},

@@ -21,7 +21,7 @@ func mustParse(t *testing.T, text string) *Rule {
 }
 
 func request(op wire.Op, path string, parts ...traffic.Step) *traffic.Request {
-	return &traffic.Request{Step: traffic.Step{Op: op, Path: path}, Parts: parts}
+	return &traffic.Request{Op: op, Path: path, Parts: parts}
 }
 
 var malformed = map[string]string{

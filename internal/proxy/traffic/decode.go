@@ -30,7 +30,7 @@ var digestSeed = maphash.MakeSeed()
 
 // Request decodes a request. It fails if the operation is known and its body is malformed.
 func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, error) {
-	r := &Request{Xid: header.Xid, Step: Step{Op: header.Op}}
+	r := &Request{Xid: header.Xid, Op: header.Op}
 	d := wire.NewDecoder(body)
 	switch r.Op {
 	case wire.OpMulti, wire.OpMultiRead:

@@ -19,7 +19,7 @@ func TestTrackingUnhandledWatchEventsAllocatesLittleMemory(t *testing.T) {
 	}
 
 	var unfinished, merged []watch.Event
-	r := &runState{Options: Options{Carry: true, OnUnfinished: func(events []watch.Event) { unfinished = events }}}
+	r := &runState{Carry: true, OnUnfinished: func(events []watch.Event) { unfinished = events }}
 	for _, step := range []struct {
 		name       string
 		do         func()

@@ -12,7 +12,7 @@ import (
 // snapshot must not count toward the leader's timeout for that reconnection.
 func TestLeaderWaitsForNewVoterToReconnectAfterSlowSnapshot(t *testing.T) {
 	t.Parallel()
-	n, l := &Node{loopState: loopState{newVoters: map[uint64]*voterProgress{}}}, &link{}
+	n, l := &Node{newVoters: map[uint64]*voterProgress{}}, &link{}
 	n.links.Store(&map[uint64]*link{2: l})
 	ticksWaited := func(up bool, state tracker.StateType, most int) (ticks int) {
 		l.up.Store(up)
@@ -31,7 +31,7 @@ func TestLeaderWaitsForNewVoterToReconnectAfterSlowSnapshot(t *testing.T) {
 
 func TestAddingVoterDoesNotTimeOutWhileVoterIsCatchingUp(t *testing.T) {
 	t.Parallel()
-	n := &Node{loopState: loopState{newVoters: map[uint64]*voterProgress{}}}
+	n := &Node{newVoters: map[uint64]*voterProgress{}}
 	n.links.Store(&map[uint64]*link{2: {}})
 	for range unreachableTimeoutTicks {
 		n.mayCatchUp(2, tracker.Progress{})

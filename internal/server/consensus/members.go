@@ -161,7 +161,7 @@ func (d *decoder) members() []member {
 
 	var ms []member
 	for range n {
-		m := member{Peer: Peer{ID: d.uint()}, addedIndex: d.uint()}
+		m := member{ID: d.uint(), addedIndex: d.uint()}
 		role := d.byte()
 		m.Observer, m.removed = role != roleVoter, role == roleRemoved
 		m.Addr = string(d.bytes())

@@ -115,14 +115,14 @@ func Start(cfg Config) (n *Node, err error) {
 	}
 
 	n = &Node{
-		cfg:          cfg,
-		inbounds:     make(map[*inboundConn]struct{}),
-		wakeLoop:     make(chan struct{}, 1),
-		wakeAppender: make(chan struct{}, 1),
-		failed:       make(chan struct{}),
-		refusals:     socket.Refusals{OnMessage: cfg.OnMessage},
-		mailbox:      mailbox{statusChanged: make(chan struct{})},
-		loopState:    loopState{leaderLostAt: -1},
+		cfg:           cfg,
+		inbounds:      make(map[*inboundConn]struct{}),
+		wakeLoop:      make(chan struct{}, 1),
+		wakeAppender:  make(chan struct{}, 1),
+		failed:        make(chan struct{}),
+		refusals:      socket.Refusals{OnMessage: cfg.OnMessage},
+		statusChanged: make(chan struct{}),
+		leaderLostAt:  -1,
 	}
 	if _, err := os.Stat(rejoinMarkerFile(cfg.Dir)); err == nil {
 		cfg.Join = true // the node has lost its data before, and must not bootstrap even if it crashed before rejoining

@@ -22,7 +22,7 @@ type snapshotResult struct {
 func (n *Node) makeSnapshot() {
 	n.snapshotInProgress = true
 	n.bytesSinceSnapshot, n.proposalsSinceSnapshot = 0, 0
-	m := snapshotResult{snapshotMark: snapshotMark{index: n.applied, term: n.appliedTerm, conf: n.log.conf, members: n.members.Load()}}
+	m := snapshotResult{index: n.applied, term: n.appliedTerm, conf: n.log.conf, members: n.members.Load()}
 	write := n.cfg.Machine.Snapshot()
 
 	n.wg.Go(func() {

@@ -269,7 +269,7 @@ func (t *Tree) createSession(txn *Txn, res *Result) {
 		return
 	}
 
-	t.sessions[r.ID] = &session{Session: Session{ID: r.ID, Timeout: r.Timeout, Password: r.Password, Conn: txn.Conn}}
+	t.sessions[r.ID] = &session{ID: r.ID, Timeout: r.Timeout, Password: r.Password, Conn: txn.Conn}
 }
 
 // attachSession moves a session to another connection if the password matches. It is idempotent. A session restored

@@ -69,7 +69,7 @@ func Load(r io.Reader) (*Tree, error) {
 func (t *Tree) loadSession(d *wire.Decoder) bool {
 	var r wire.SessionRecord
 	r.Decode(d)
-	t.sessions[r.ID] = &session{Session: Session{ID: r.ID, Timeout: r.Timeout, Password: r.Password, Conn: uint64(d.Int64()), seq: uint32(d.Int32())}}
+	t.sessions[r.ID] = &session{ID: r.ID, Timeout: r.Timeout, Password: r.Password, Conn: uint64(d.Int64()), seq: uint32(d.Int32())}
 	return true
 }
 

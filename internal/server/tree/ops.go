@@ -51,7 +51,7 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 		return wire.CodeInvalidACL
 	}
 
-	n := &Node{data: data, acl: acl, generation: t.snapshotGeneration, nodeMeta: nodeMeta{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
+	n := &Node{data: data, acl: acl, generation: t.snapshotGeneration, czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}
 	if code := t.checkAndCreate(txn, n, path, hasSequentialFlag(flags), res); code != wire.CodeOK {
 		t.acls.release(acl)
 		return code

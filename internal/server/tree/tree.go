@@ -68,7 +68,7 @@ func New() *Tree {
 		t.acls.addRef(world)
 	}
 	t.acls.release(world) // drop the extra reference taken by acquire
-	t.insert(&Node{path: ConfigPath, data: []byte{}, acl: readOnly, nodeMeta: nodeMeta{aversion: -1}})
+	t.insert(&Node{path: ConfigPath, data: []byte{}, acl: readOnly, aversion: -1})
 	return t
 }
 

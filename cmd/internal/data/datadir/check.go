@@ -131,7 +131,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 // checkContent reads the snapshots and replays the logs, without checking that they are in the right
 // directories.
 func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
-	c := &checker{Dir: d, Report: Report{Snapshots: len(d.snapshots), OneFile: d.isSingleFile()}}
+	c := &checker{Dir: d, Snapshots: len(d.snapshots), OneFile: d.isSingleFile()}
 	if err := c.checkSnapshots(ctx); err != nil {
 		return nil, err
 	}

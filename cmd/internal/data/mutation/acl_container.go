@@ -14,7 +14,7 @@ func plannedChanges(lists []acl.List, version int32, edit acl.Edit) (planned []a
 	for _, l := range lists {
 		next, err := edit(l.Entries)
 		if err == nil && (version == ops.Any || version == l.Version) {
-			planned = append(planned, acl.Changed{List: acl.List{Path: l.Path, Entries: next}, Old: l.Entries})
+			planned = append(planned, acl.Changed{Path: l.Path, Entries: next, Old: l.Entries})
 		}
 	}
 	return planned

@@ -71,7 +71,7 @@ func (r *Resolver) Choose() (Selection, error) {
 	}
 
 	current, err := r.dirs().Current()
-	return Selection{Ensemble: Ensemble{Cluster: current.Cluster, Context: current.Context}, SavedContext: current.Context != ""}, err
+	return Selection{Cluster: current.Cluster, Context: current.Context, SavedContext: current.Context != ""}, err
 }
 
 // selectByEnv returns the selection of the first variable that is set. As an exception, a ZOOCTL_SERVERS set by
@@ -87,7 +87,7 @@ func (r *Resolver) selectByEnv() Selection {
 	} else if name, overridden := r.requestedCluster(); name != "" {
 		named = named.changedSince(overridden)
 		if named.Count() == 0 {
-			return Selection{Ensemble: Ensemble{Cluster: name}, Variable: "ZOOCTL_SERVERS"}
+			return Selection{Cluster: name, Variable: "ZOOCTL_SERVERS"}
 		}
 	}
 

@@ -44,7 +44,7 @@ func run(out io.Writer, servers []string) error {
 	}
 	defer a.Close()
 
-	p := &peer{Conn: a, servers: servers, transcript: transcript{out: out}}
+	p := &peer{Conn: a, servers: servers, out: out}
 	for _, part := range []struct {
 		name string
 		do   func() error

@@ -23,7 +23,7 @@ func at(session, ms int) traffic.Origin {
 }
 
 func read(origin traffic.Origin, path string, digest int) *traffic.Request {
-	return &traffic.Request{Origin: origin, Step: traffic.Step{Op: wire.OpGetData, Path: path, Digest: uint64(digest)}, Sent: 10, Received: 30}
+	return &traffic.Request{Origin: origin, Op: wire.OpGetData, Path: path, Digest: uint64(digest), Sent: 10, Received: 30}
 }
 
 func TestSummaryAggregatesCountsAndLatenciesOfSimilarPaths(t *testing.T) {
@@ -36,7 +36,7 @@ func TestSummaryAggregatesCountsAndLatenciesOfSimilarPaths(t *testing.T) {
 		}
 		s.Add(r)
 	}
-	s.Add(&traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Lost: true, Sent: 50, Parts: []traffic.Step{{Op: wire.OpCreate, Path: "/x", ValueSize: new(7)}}})
+	s.Add(&traffic.Request{Op: wire.OpMulti, Lost: true, Sent: 50, Parts: []traffic.Step{{Op: wire.OpCreate, Path: "/x", ValueSize: new(7)}}})
 	s.Add(&traffic.FourLetterCommand{Word: "ruok"})
 
 	report := s.Report()
@@ -135,7 +135,7 @@ func TestSummaryUsesBoundedMemoryForManyDistinctPathsAndOpcodes(t *testing.T) {
 	for i := range n {
 		letters := fmt.Sprintf("/%c/%c/%c/%c", 'a'+i%26, 'a'+i/26%26, 'a'+i/676%26, 'a'+i/17576)
 		s.Add(read(at(i, i), letters, i))
-		s.Add(&traffic.Request{Step: traffic.Step{Op: wire.Op(1000 + i)}})
+		s.Add(&traffic.Request{Op: wire.Op(1000 + i)})
 	}
 
 	assert.LessOrEqual(t, heap()-before, int64(16<<20), "heap growth in bytes")

@@ -32,7 +32,7 @@ func TestSessionIsLostBetweenRequestsOnlyIfItOwnsSomething(t *testing.T) {
 		"a persistent znode":        {events{request(create("/a"))}, false},
 		"a lock":                    {events{request(lock)}, true},
 		"a released lock":           {events{request(lock), request(traffic.Step{Op: wire.OpDelete, Path: lock.Created})}, false},
-		"another session's lock":    {events{&traffic.Request{Origin: traffic.Origin{Session: 2}, Step: lock}}, false},
+		"another session's lock":    {events{&traffic.Request{Session: 2, Step: lock}}, false},
 		"a multi":                   {events{request(traffic.Step{Op: wire.OpMulti}, create("/a"), lock)}, true},
 		"a rejected multi":          {events{request(traffic.Step{Op: wire.OpMulti, Code: wire.CodeNoNode}, lock)}, false},
 		"exists of a missing znode": {events{watch(wire.OpExists, wire.CodeNoNode)}, true},

@@ -11,7 +11,7 @@ import (
 
 func TestOnlyLongReportEndsWithListOfFailures(t *testing.T) {
 	failure := func(path string, lines int) *Run {
-		return &Run{Result: Failed, Injection: Injection{"expire", "create", path}, Outcome: Outcome{ExitCode: 1, Output: strings.Repeat("x\n", lines)}}
+		return &Run{Result: Failed, Injection: Injection{"expire", "create", path}, ExitCode: 1, Output: strings.Repeat("x\n", lines)}
 	}
 	text := func(runs ...*Run) string { return newReport(runs).View().(render.Text).Text }
 	assert.NotContains(t, text(failure("/a", 1)), "failures:", "report of one short failure")
@@ -22,7 +22,7 @@ func TestOnlyLongReportEndsWithListOfFailures(t *testing.T) {
 
 func TestReportExplainsWhatAnOutageDoesToTheSession(t *testing.T) {
 	report := func(result Result, rule string) string {
-		return (&Run{Result: result, Injection: Injection{rule, "create", "/a"}, Outcome: Outcome{ExitCode: 1}}).details()
+		return (&Run{Result: result, Injection: Injection{rule, "create", "/a"}, ExitCode: 1}).details()
 	}
 
 	for rule, want := range map[string]string{
@@ -42,7 +42,7 @@ func TestReportExplainsWhatAnOutageDoesToTheSession(t *testing.T) {
 // A report is often read in a CI log, so it is escaped even if stdout is not a terminal.
 func TestReportEscapesControlCharacters(t *testing.T) {
 	const text = "/a\x1b[2J"
-	run := &Run{Result: Failed, Injection: Injection{"expire", "create", text}, Outcome: Outcome{ExitCode: 1, Output: text}}
+	run := &Run{Result: Failed, Injection: Injection{"expire", "create", text}, ExitCode: 1, Output: text}
 	run.Trace = []string{text}
 	got := newReport([]*Run{run, run}).View().(render.Text).Text
 	assert.Contains(t, got, `  | /a\x1b[2J`, "report of two failures")

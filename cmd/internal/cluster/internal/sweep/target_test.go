@@ -14,7 +14,7 @@ import (
 func createRequest(path string) *traffic.Request { return &traffic.Request{Step: create(path)} }
 
 func multi(parts ...traffic.Step) *traffic.Request {
-	return &traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Parts: parts}
+	return &traffic.Request{Op: wire.OpMulti, Parts: parts}
 }
 
 func record(requests ...*traffic.Request) *recorder { return &recorder{requests: requests} }
@@ -39,8 +39,8 @@ func TestFaultInjectionSkipsRequestWithDifferentPathOrErrorCode(t *testing.T) {
 }
 
 func TestFaultInjectionDistinguishesReadsWithAndWithoutAWatch(t *testing.T) {
-	want := targetFor(t, "disconnect", &traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a", Watch: true}})
-	assert.False(t, want.is(&traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a"}}), "a read without a watch")
+	want := targetFor(t, "disconnect", &traffic.Request{Op: wire.OpExists, Path: "/a", Watch: true})
+	assert.False(t, want.is(&traffic.Request{Op: wire.OpExists, Path: "/a"}), "a read without a watch")
 }
 
 func TestFaultInjectionIdentifiesMultiRequestByItsOperations(t *testing.T) {

@@ -106,7 +106,7 @@ func (t *Trace) drop(events int64) {
 }
 
 func newGap(events int64) *traffic.Gap {
-	return &traffic.Gap{Origin: traffic.Origin{Time: time.Now()}, Events: events}
+	return &traffic.Gap{Time: time.Now(), Events: events}
 }
 
 // Unwritten returns the number of events that have been neither written nor reported as dropped.

@@ -24,7 +24,7 @@ func TestTraceCountsEventsDroppedForSlowReader(t *testing.T) {
 	const n = 1000
 	// A large znode value quickly fills the trace's buffer of unwritten events. The output stays small, because the
 	// text format truncates values.
-	event := &traffic.Request{Step: traffic.Step{Op: wire.OpGetData, Path: "/a", Value: make([]byte, maxQueuedBytes/100)}}
+	event := &traffic.Request{Op: wire.OpGetData, Path: "/a", Value: make([]byte, maxQueuedBytes/100)}
 	for range n { // the pipe has no reader yet, so this loop hangs if Add blocks
 		trace.Add(event)
 	}
@@ -66,8 +66,8 @@ func TestTraceEscapesControlCharacters(t *testing.T) {
 	for _, terminal := range []bool{false, true} {
 		var out strings.Builder
 		trace := Start(render.Printer{Out: &out, Format: "text", Terminal: terminal}, func() {})
-		trace.Add(&traffic.Request{Step: traffic.Step{Op: wire.OpCreate, Path: odd, Created: odd + "1", Value: []byte(strings.Repeat(odd, 1000))}})
-		trace.Add(&traffic.Request{Step: traffic.Step{Op: wire.OpPing}})
+		trace.Add(&traffic.Request{Op: wire.OpCreate, Path: odd, Created: odd + "1", Value: []byte(strings.Repeat(odd, 1000))})
+		trace.Add(&traffic.Request{Op: wire.OpPing})
 		trace.Add(&traffic.Notification{Path: odd})
 		trace.Close()
 		<-trace.Done()
@@ -84,7 +84,7 @@ func TestTraceEscapesControlCharacters(t *testing.T) {
 
 func TestTraceOfHugeMultiRequestReportsNumberOfOmittedOperations(t *testing.T) {
 	const maxParts = 60_000
-	multi := &traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Parts: make([]traffic.Step, maxParts+7)}
+	multi := &traffic.Request{Op: wire.OpMulti, Parts: make([]traffic.Step, maxParts+7)}
 
 	lines := traffic.Lines(multi, formatSize)
 	require.Equal(t, 1+maxParts, len(lines), "number of lines")

@@ -148,7 +148,7 @@ func TestLeaderRejoinsElectionAfterLosingItsSession(t *testing.T) {
 		err error
 	)
 	wg.Go(func() {
-		r := Request{LockOptions: recipes.LockOptions{Kind: recipes.Latch}, Resource: Leadership(), Paths: []string{"/e"}}
+		r := Request{Kind: recipes.Latch, Resource: Leadership(), Paths: []string{"/e"}}
 		_, err = k.Run(t.Context(), rec.client(servers), &r, shell(`echo led >> "$1"; grep -q lost "$1" || exec sleep 60`, file))
 	})
 

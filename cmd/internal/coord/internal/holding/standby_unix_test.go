@@ -46,7 +46,7 @@ func startSlowStarter(t *testing.T, rejoin bool) *slowStarter {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		r := Request{LockOptions: recipes.LockOptions{Kind: recipes.Latch}, Resource: Leadership(), Paths: []string{"/e"}}
+		r := Request{Kind: recipes.Latch, Resource: Leadership(), Paths: []string{"/e"}}
 		cand.Run(t.Context(), s.client(s.servers), &r, cmd)
 	}()
 	t.Cleanup(func() { <-done })
