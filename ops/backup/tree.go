@@ -209,9 +209,13 @@ func (f *Folder) toNode(z folder.Znode) (Node, error) {
 
 // toFolderZnode converts a Node for storage in an export directory.
 func toFolderZnode(n Node, root string) folder.Znode {
-	z := folder.Znode{Path: relativePath(n.Path, root), Data: n.Data, ACL: n.listedACL(),
+	z := folder.Znode{
+		Path:    relativePath(n.Path, root),
+		Data:    n.Data,
+		ACL:     n.listedACL(),
 		Ignored: n.ignoredPatterns,
-		Meta:    folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version}}
+		Meta:    folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version},
+	}
 	switch {
 	case n.Denied:
 		z.Absence = folder.Denied

@@ -44,8 +44,8 @@
 
 - promise: Undo is exact below a private chroot.
   file: ops/backup/chroot.go
-  old: 'if path == "" {'
-  new: 'if false {'
+  old: '(isOwnTree && path == "") ||'
+  new: '(isOwnTree && false) ||'
   package: ./ops/backup
   test: TestOwnTreeIsRestoredUnderChroot
 
