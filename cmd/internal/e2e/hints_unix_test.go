@@ -70,8 +70,10 @@ func TestRecursiveDeleteSuggestsHowToFindConcurrentWriter(t *testing.T) {
 	owner := testzk.Dial(t, servers)
 	createWithParents(t, owner, "/s v c", ops.CreateOptions{})
 
+	// The owner adds a child after each listing. A scan may send the listing in a multiRead, together with the value.
 	output := runWithOutputHook(t.Context(), t, func(line string) {
-		if strings.HasPrefix(line, "getChildren") || strings.HasPrefix(line, "getAllChildrenNumber") {
+		switch op, _, _ := strings.Cut(line, " "); op {
+		case "getChildren", "getChildren2", "getAllChildrenNumber", "multiRead":
 			createWithParents(t, owner, "/s v c/alive-", ops.CreateOptions{Ephemeral: true, Sequential: true})
 		}
 	}, "--servers", servers, "--trace", "rm", "-r", "/s v c")
