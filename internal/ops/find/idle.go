@@ -43,14 +43,16 @@ type candidate struct {
 // deletion, so it reads all of them first.
 func (f *Filter) yieldIdle(ctx context.Context, conn *ops.Conn, roots []string, failures *ops.Failures, yield func(ops.Visit, error) bool) {
 	candidates, err := f.readCandidates(ctx, conn, roots, failures)
-	if err == nil {
-		err = conn.DetectServers(ctx)
-	}
 	if err != nil {
 		yield(ops.Visit{}, err)
 		return
 	}
 
+	// Only a deletion is unsafe if the servers may be ClickHouse Keeper.
+	if err := conn.DetectServers(ctx); err != nil && f.MayDelete {
+		yield(ops.Visit{}, err)
+		return
+	}
 	if conn.IsClickHouseKeeper() {
 		if f.MayDelete {
 			yield(ops.Visit{}, ErrIdleOnKeeper)

@@ -242,11 +242,14 @@ func TestIdleDeletesNothingIfKindOfServerIsUnknown(t *testing.T) {
 
 	proxy := faultproxy.New(t, o.other.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Path == "/keeper/api_version" {
-			return faultproxy.Fate{Code: wire.CodeSystemError}
+			return faultproxy.Fate{Code: wire.CodeBadArguments}
 		}
 		return faultproxy.Fate{}
 	}})
 	line := "find /jobs --depth 1 --idle 0s --delete --servers " + proxy.Addr + o.other.Absolute("/one")
 	assert.NotZero(t, o.run(line, &dialog{}), "exit code of %s", line)
 	o.requireTree(before, line)
+
+	listing := strings.Replace(line, " --delete", "", 1)
+	assert.Zero(t, o.run(listing, &dialog{}), "exit code of %s", listing)
 }
