@@ -142,7 +142,7 @@
 
 - promise: Nothing idle is deleted if the kind of server is unknown.
   file: internal/ops/find/idle.go
-  old: 'err = conn.DetectServers(ctx)'
-  new: '_ = conn.DetectServers(ctx)'
+  old: 'err != nil && f.MayDelete {'
+  new: 'err != nil && false {'
   package: ./cmd/internal/e2e/safeguards
   test: TestIdleDeletesNothingIfKindOfServerIsUnknown
