@@ -178,10 +178,22 @@ exit(job.wait())`)
 // The caller has another child, so the job starts in the background. timeout then moves it out of the process group
 // in which zooctl first looks for requests for the terminal.
 func TestJobUnderTimeoutCanReadTerminal(t *testing.T) {
-	f := newLockFixture(t, ensemble(t), false)
+	servers := ensemble(t)
 	t.Parallel()
-	f.script("caller", `exec 2> >(tee messages >&2); HOLD timeout 1h ./ask; exit`)
 
-	f.runInteractively("./caller", answer)
-	assert.Equal(t, "got yes\n", f.read("log"), "the job's log")
+	// The watchdog also notices a new group when it starts its last sentinel, shortly after the job.
+	const awaitLastSentinel = `watchdog=$(ps -o ppid= $PPID)
+		until pgrep -P $PPID,$((watchdog)) -f 'read [w]itness' > /dev/null; do sleep 0.1; done; `
+
+	for name, prepare := range map[string]string{"at once": "", "later": awaitLastSentinel} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newLockFixture(t, servers, false)
+			f.script("job", prepare+`exec timeout 1h ./ask`)
+			f.script("caller", `exec 2> >(tee messages >&2); HOLD ./job; exit`)
+
+			f.runInteractively("./caller", answer)
+			assert.Equal(t, "got yes\n", f.read("log"), "the job's log")
+		})
+	}
 }

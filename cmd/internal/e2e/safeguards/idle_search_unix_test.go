@@ -89,7 +89,9 @@ func TestIdleSkipsSubtreesWithAnOwnerOrARecentWrite(t *testing.T) {
 func TestIdleSkipsASubtreeWithAnUnreadableZnode(t *testing.T) {
 	t.Parallel()
 	f := newIdleFixture(t, clustertest.Start(t, 1))
-	f.add("/jobs/a/config", "/jobs/b/secret")
+
+	// The later write shows that /jobs/b is old, so only the ACL keeps it out of the list.
+	f.add("/jobs/b/secret", "/jobs/a/config")
 	must.Get(f.other.SetACL(t.Context(), "/one/jobs/b/secret", []wire.ACL{{Scheme: "world", ID: "anyone", Perms: wire.PermAdmin}}, ops.Any))(t)
 
 	d := &dialog{}

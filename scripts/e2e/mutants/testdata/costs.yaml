@@ -138,14 +138,14 @@
   old: '[]wire.Op{wire.OpGetData, wire.OpGetChildren}'
   new: '[]wire.Op{wire.OpGetData}'
   package: ./cmd/internal/costtest
-  test: TestCost/export,_nested
+  test: TestCost/export,_nested/script
 
 - promise: A scan does not list a znode twice.
   file: ops/scan_read.go
   old: ' && len(v.Children) == 0'
   new: ''
   package: ./cmd/internal/costtest
-  test: TestCost/export,_nested
+  test: TestCost/export,_nested/script
 
 - promise: The heartbeat of a semaphore waiter does not block the next one.
   file: recipes/semaphore.go

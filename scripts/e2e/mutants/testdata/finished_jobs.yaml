@@ -152,7 +152,7 @@
   old: 'r.followJob()'
   new: '_ = r.followedGroup'
   package: ./scripts/e2e/wrappers
-  test: TestJobUnderTimeoutCanReadTerminal
+  test: TestJobUnderTimeoutCanReadTerminal/later
 
 - promise: A lock does not take consul's -n=1 for --try.
   file: cmd/internal/coord/lock_run.go
