@@ -17,7 +17,7 @@ func MonotonicNow() time.Duration {
 		return session.SimulatedNow()
 	}
 	var t unix.Timespec
-	if err := unix.ClockGettime(monotonicClockID, &t); err != nil {
+	if !readMonotonicClock(&t) {
 		return time.Since(processStart)
 	}
 	return time.Duration(t.Nano())
