@@ -5,8 +5,7 @@ package ops
 import (
 	"time"
 
-	"golang.org/x/sys/unix"
-
+	"github.com/zooctl/zooctl/internal/sys/clock"
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
@@ -16,11 +15,5 @@ func MonotonicNow() time.Duration {
 	if session.SimulatedNow != nil {
 		return session.SimulatedNow()
 	}
-	var t unix.Timespec
-	if !readMonotonicClock(&t) {
-		return time.Since(processStart)
-	}
-	return time.Duration(t.Nano())
+	return clock.Now()
 }
-
-var processStart = time.Now()

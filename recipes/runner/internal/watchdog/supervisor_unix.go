@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/clock"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 )
@@ -20,6 +21,9 @@ const (
 	minPoll = 200 * time.Microsecond
 	maxPoll = 250 * time.Millisecond
 )
+
+// Now returns the time on the clock that a watchdog shares with its owner.
+func Now() time.Duration { return clock.Now() }
 
 // Supervisor starts, monitors and terminates one job at a time, as its owner requests. It runs either in a
 // watchdog process or in the owner's own process. In a watchdog, every child of the job's parent, apart from

@@ -3,7 +3,6 @@ package watchdog
 import (
 	"sync/atomic"
 	"syscall"
-	"time"
 	"unsafe"
 )
 
@@ -33,15 +32,6 @@ func SetSubreaper(on bool) {
 // adoptsOrphans reports whether a job's orphans become children of the job's parent. The result is valid after a
 // call of SetSubreaper.
 func adoptsOrphans() bool { return !subreaperRejected.Load() }
-
-// Now returns the time on a clock that all processes share, and that runs while the machine sleeps.
-func Now() time.Duration {
-	const clockBoottime = 7
-	var t syscall.Timespec
-	// This clock has been supported since Linux 2.6.39.
-	_, _, _ = syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, clockBoottime, uintptr(unsafe.Pointer(&t)), 0)
-	return time.Duration(t.Nano())
-}
 
 // sessionOf returns the session ID of a process, or -1 if the process does not exist. The ID is 0 if the session's
 // leader is in an outer PID namespace.

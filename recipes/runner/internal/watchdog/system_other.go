@@ -4,7 +4,6 @@ package watchdog
 
 import (
 	"syscall"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -20,13 +19,6 @@ const (
 func SetSubreaper(bool) {}
 
 func adoptsOrphans() bool { return false }
-
-// Now returns the time on a clock that all processes share.
-func Now() time.Duration {
-	var t unix.Timespec
-	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &t) // every system has this clock
-	return time.Duration(t.Nano())
-}
 
 // sessionOf returns the session ID of a process, or -1 if the process does not exist.
 func sessionOf(pid int) int {

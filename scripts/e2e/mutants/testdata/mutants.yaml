@@ -11,10 +11,10 @@
   test: TestOnlyAcknowledgedWritesExtendTheLease
 
 - promise: The lease clock keeps running while the machine sleeps.
-  file: ops/clock_linux.go
-  old: unix.CLOCK_BOOTTIME
-  new: unix.CLOCK_MONOTONIC
-  package: ./ops
+  file: internal/sys/clock/clock_linux.go
+  old: bootTime = 7
+  new: bootTime = 1
+  package: ./internal/sys/clock
   test: TestMonotonicClockIsBootTime
 
 - promise: A lease allows for observers if the configuration is unreadable.

@@ -1,4 +1,4 @@
-package ops
+package clock
 
 import (
 	"os"
@@ -15,7 +15,7 @@ import (
 
 // TestLeaseClocksCountSystemSleep in package runner checks the behaviour, but it needs a time namespace.
 func TestMonotonicClockIsBootTime(t *testing.T) {
-	assert.Equal(t, unix.CLOCK_BOOTTIME, monotonicClockID, "ID of the clock that MonotonicNow reads")
+	assert.Equal(t, unix.CLOCK_BOOTTIME, bootTime, "ID of the clock that Now reads")
 }
 
 // Every job of a worker reads the clock, and the Go runtime crashes if it needs a thread at the process limit. The test
@@ -38,7 +38,7 @@ func TestSlowClockDoesNotCostAThreadPerReader(t *testing.T) {
 
 	var wg sync.WaitGroup
 	for range readers {
-		wg.Go(func() { MonotonicNow() })
+		wg.Go(func() { Now() })
 	}
 	wg.Wait()
 
