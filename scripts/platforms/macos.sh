@@ -24,6 +24,7 @@
 #   - WaitStatus.Stopped is false for SIGSTOP.
 #   - unix.Kill fails with EPERM for a process group that contains only zombies.
 #   - os.ReadDir fails on /dev/fd.
+#   - ForkExec blocks only its goroutine until a child that joins a process group has called exec.
 #   - A server has already stopped when the call that sends SIGSTOP returns.
 # MACOS_STANDIN_WITHOUT=poll,bind disables those two at run time, to find out which causes a failure.
 # Supervisors, servers and test scripts do not inherit that variable.
@@ -105,6 +106,7 @@ library() {
   change os/file_unix.go '/^func newFile(/,/^}/s/runtime\.GOOS/"darwin"/g'
   change syscall/syscall_linux.go '/^func (sa \*SockaddrUnix) sockaddr/,/^}/s/if n > len(sa.raw.Path) {/if n > 103 {/'
   change syscall/syscall_unix.go '/^func Bind(/,/^}/s/return bind(fd, ptr, n)/return standinBind(fd, sa, ptr, n)/'
+  change syscall/exec_linux.go 's/^\(\tif sys.Cloneflags&CLONE_NEWUSER == 0 .*\) {$/\1 \&\& sys.Pgid == 0 {/'
   put "$goroot/src/syscall/standin_linux.go" <"$parts/syscall.go"
 }
 

@@ -7,8 +7,6 @@ import (
 	"unsafe"
 )
 
-const canFork = true
-
 // isMIPS selects the signal ABI of MIPS, which has 128 signals instead of 64.
 const isMIPS = runtime.GOARCH == "mips" || runtime.GOARCH == "mipsle" || runtime.GOARCH == "mips64" || runtime.GOARCH == "mips64le"
 

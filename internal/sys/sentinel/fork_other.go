@@ -2,11 +2,7 @@
 
 package sentinel
 
-import "syscall"
+const dismissSignal = 0
 
-const (
-	canFork       = false
-	dismissSignal = 0
-)
-
-func startFork(Options) (*Sentinel, error) { return nil, syscall.ENOSYS }
+// startFork starts a shell instead, because only Linux supports forked sentinels.
+func startFork(o Options) (*Sentinel, error) { return startShell(o) }

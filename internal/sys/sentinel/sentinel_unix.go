@@ -43,7 +43,7 @@ func IsSentinel(pid int) bool {
 func Start(o Options) (s *Sentinel, err error) {
 	running.Lock()
 	defer running.Unlock()
-	if canFork && o.ForkName != "" {
+	if o.ForkName != "" {
 		s, err = startFork(o)
 	} else {
 		s, err = startShell(o)
@@ -75,7 +75,12 @@ func startShell(o Options) (*Sentinel, error) {
 	sys := &syscall.SysProcAttr{Setsid: o.Group == OwnSession}
 	if !sys.Setsid && o.Group != syscall.Getpgrp() {
 		sys.Setpgid, sys.Pgid = true, o.Group
+
+		started := make(chan struct{})
+		defer close(started)
+		go resumeUntilStarted(o.Group, started)
 	}
+
 	const closed = ^uintptr(0)
 	pid, err := syscall.ForkExec("/bin/sh", []string{"sh", "-c", shellScript}, &syscall.ProcAttr{
 		Dir:   "/",
