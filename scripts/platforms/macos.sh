@@ -24,7 +24,7 @@
 #   - WaitStatus.Stopped is false for SIGSTOP.
 #   - unix.Kill fails with EPERM for a process group that contains only zombies.
 #   - os.ReadDir fails on /dev/fd.
-#   - ForkExec blocks only its goroutine until a child that joins a process group has called exec.
+#   - If the child joins a process group, ForkExec uses fork instead of vfork, so other goroutines keep running.
 #   - A server has already stopped when the call that sends SIGSTOP returns.
 # MACOS_STANDIN_WITHOUT=poll,bind disables those two at run time, to find out which causes a failure.
 # Supervisors, servers and test scripts do not inherit that variable.

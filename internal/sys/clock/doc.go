@@ -1,4 +1,4 @@
-// Package clock reads a monotonic clock that all processes of a Unix machine share. Unlike Go's monotonic clock, it
+// Package clock reads a monotonic clock that all processes of a Unix machine share. On Linux and macOS, it
 // keeps running while the machine is suspended, as the session timeout on the servers does.
 //
 // On Linux, this package must not import unicode, strings, bytes, fmt or reflect, which would delay the early

@@ -10,7 +10,8 @@
 // group is a fork that never calls exec. Unlike a shell, it can see who sent a signal. It also cannot block its
 // parent, which would otherwise wait in vfork if the job's group were stopped before the exec. Every other
 // sentinel is a shell. A fork keeps its parent's executable and command line, so 'kill $(pidof zooctl)' would
-// reach it and look like a signal to every process. Other systems use only shells.
+// reach it and look like a signal to every process. Other systems use only shells, and on macOS the parent
+// resumes a shell that is stopped before its exec.
 //
 // This package must not import unicode, strings, bytes, fmt or reflect, which would delay the early
 // initialization of recipes/runner/internal/watchdog.

@@ -2,5 +2,7 @@
 
 package sentinel
 
-// resumeUntilStarted does nothing. On Linux, no shell joins a job's process group.
-func resumeUntilStarted(int, <-chan struct{}) {}
+import "sync/atomic"
+
+// resumeUntilStarted does nothing. On Linux, no shell joins a job's process group, and the BSDs have no releases.
+func resumeUntilStarted(int, *atomic.Bool) {}

@@ -4,6 +4,7 @@ package sentinel
 
 import (
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
@@ -76,9 +77,9 @@ func startShell(o Options) (*Sentinel, error) {
 	if !sys.Setsid && o.Group != syscall.Getpgrp() {
 		sys.Setpgid, sys.Pgid = true, o.Group
 
-		started := make(chan struct{})
-		defer close(started)
-		go resumeUntilStarted(o.Group, started)
+		var started atomic.Bool
+		defer started.Store(true)
+		go resumeUntilStarted(o.Group, &started)
 	}
 
 	const closed = ^uintptr(0)

@@ -3,7 +3,9 @@
 package sentinel
 
 import (
+	"os"
 	"os/exec"
+	"os/signal"
 	"syscall"
 	"testing"
 	"time"
@@ -13,8 +15,13 @@ import (
 )
 
 // A job that reads the terminal from the background stops its whole process group, including a sentinel that is
-// still starting.
+// still starting. Only a shell sentinel can block its parent, so the test matters most in 'make macos'.
 func TestStartInGroupThatIsBeingStopped(t *testing.T) {
+	// Under tmux, SIGTTIN is inherited as ignored. A handler makes exec reset it to the default.
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTTIN)
+	defer signal.Stop(signals)
+
 	job := exec.CommandContext(t.Context(), "sleep", "600")
 	job.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	require.NoError(t, job.Start())
@@ -23,6 +30,12 @@ func TestStartInGroupThatIsBeingStopped(t *testing.T) {
 		_ = syscall.Kill(-group, syscall.SIGKILL)
 		_ = job.Wait()
 	})
+
+	var status syscall.WaitStatus
+	require.NoError(t, syscall.Kill(-group, syscall.SIGTTIN))
+	_, err := syscall.Wait4(group, &status, syscall.WUNTRACED, nil)
+	require.NoError(t, err)
+	require.True(t, status.Stopped(), "SIGTTIN stops the job")
 
 	for round := range 30 {
 		var s *Sentinel
@@ -47,7 +60,6 @@ func TestStartInGroupThatIsBeingStopped(t *testing.T) {
 		}
 
 		// The job may have been stopped for its lease, so Start must not resume it.
-		var status syscall.WaitStatus
 		continued, err := syscall.Wait4(group, &status, syscall.WNOHANG|syscall.WCONTINUED, nil)
 		require.NoError(t, err)
 		assert.Zero(t, continued, "PID of the resumed job in round %d", round)

@@ -94,6 +94,7 @@ func Bind(fd int, at unix.Sockaddr) error {
 type KinfoProc struct {
 	Proc struct {
 		P_pid       int32
+		P_flag      int32
 		P_comm      [17]byte
 		P_starttime unix.Timeval
 	}
@@ -136,6 +137,10 @@ func inspect(pid string) (p KinfoProc, exists bool) {
 	copy(p.Proc.P_comm[:16], stat[bytes.IndexByte(stat, '(')+1:bytes.LastIndexByte(stat, ')')])
 	parent, _ := strconv.Atoi(fields[1])
 	group, _ := strconv.Atoi(fields[2])
+	const forkNoExec, calledExec = 0x40, 0x4000 // PF_FORKNOEXEC on Linux, and P_EXEC on macOS
+	if flags, _ := strconv.Atoi(fields[6]); flags&forkNoExec == 0 {
+		p.Proc.P_flag = calledExec
+	}
 	ticks, _ := strconv.ParseInt(fields[19], 10, 64)
 	var uptime unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime)
