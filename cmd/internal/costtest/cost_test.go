@@ -5,12 +5,12 @@ package costtest
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -95,18 +95,18 @@ func runFleets(t *testing.T, r row, b budget, m mode, tty *os.File) {
 	}
 }
 
-// openTerminal returns a terminal whose output is discarded. Call it outside the simulation, whose clock would
-// wait for the reader.
+// openTerminal returns a terminal on which every write fails at once. A writable terminal would fill up whenever its
+// reader is late. Status lines wait for a full terminal in simulated time, which would shift the polls and the counts.
 func openTerminal(t *testing.T) *os.File {
 	master, tty, err := ptyproc.Open()
 	require.NoError(t, err, "opening a terminal")
-	t.Cleanup(func() {
-		tty.Close()
-		master.Close()
-	})
+	defer tty.Close()
+	t.Cleanup(func() { master.Close() })
 
-	go io.Copy(io.Discard, master) // returns when the terminal is closed
-	return tty
+	readOnly, err := os.OpenFile(tty.Name(), os.O_RDONLY|syscall.O_NOCTTY, 0)
+	require.NoError(t, err, "opening the terminal for reading")
+	t.Cleanup(func() { readOnly.Close() })
+	return readOnly
 }
 
 func checkCost(t *testing.T, got, limit cost) {
