@@ -66,11 +66,15 @@ var faults = []fault{
 	}},
 	{name: "acl-mistake", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
 		// Host web1 has won a leader election. Make its election znodes unreadable, so that host web2 gets no watch
-		// event when they are deleted. Host web2 must become the leader anyway.
+		// event when they are deleted. Host web2 must become the leader anyway. Meanwhile web1 gets no replies,
+		// or it could notice the first ACL and delete its other znodes too early.
+		reconnect := f.filter("drop", "web1")
 		f.sh(`nodes=$(zooctl grep -l web1 /leader)
 			for node in $nodes; do
 				SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa
 			done`)
+		reconnect()
+
 		f.awaitJob("leader", "web2", true)
 	}},
 	{name: "long-outage", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
