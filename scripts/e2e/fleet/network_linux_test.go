@@ -55,6 +55,9 @@ for id in 1 2 3; do
   echo $id >data/zk$id/myid
   printf '%s\n' dataDir=./data/zk$id clientPort=2181 tickTime=2000 initLimit=10 syncLimit=5 forceSync=no \
     maxClientCnxns=0 admin.enableServer=false server.{1=10.0.0.11,2=10.0.0.12,3=10.0.0.13}:2888:3888 >zk$id.cfg
+  # By default, a follower gives a newly elected leader 0.4 s to listen. If a busy leader misses that, the ensemble is
+  # down for initLimit, and no lease survives.
+  echo leaderConnectDelayDuringRetryMs=1000 >>zk$id.cfg
 done
 host web1 41
 host web2 42
