@@ -26,7 +26,6 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 
 	// Closing o.Stop cancels dialing but not ctx, so that the running commands can finish.
 	dialing, stop := context.WithCancel(ctx)
-	defer stop()
 	done := make(chan struct{})
 	go func() { // exits before Serve returns
 		defer close(done)

@@ -380,8 +380,6 @@ func (m *member) release(work context.Context, state *keyState, lock *recipes.He
 // callDo calls Options.Do with a context that is canceled if the lock is lost.
 func (m *member) callDo(ctx context.Context, key string, lock *recipes.Held) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	defer cancel()
