@@ -30,11 +30,13 @@ func Supported() bool { return true }
 // If the command was not started, the error is ErrNotFound, ErrCannotRun, ErrNoLease or a *SignalError. If
 // ctx was cancelled, the error is its cause. If the watchdog was killed, it is ErrGuardKilled. If the job failed
 // its [Liveness] check, the error says so. Otherwise the error is nil, whatever the command's exit code.
-func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
-	path, err := c.findExecutable()
+func Run(ctx context.Context, c Command, lease Lease) (outcome Outcome, err error) {
+	var path string
+	inTurn(func() { path, err = c.findExecutable() })
 	if err != nil {
 		return Outcome{}, err
 	}
+
 	r := &run{Command: c.withDefaults(lease), lease: lease}
 	_, r.isCheck = c.Stdin.(probe.NoInput)
 	if r.OnStart != nil {

@@ -63,7 +63,7 @@ var warnNoWatchdog sync.Once
 const checkProcesses = 3
 
 // launch starts a job under a watchdog, or directly if the watchdog fails.
-func (r *run) launch(job watchdog.Job) error {
+func (r *run) launch(job watchdog.Job) (err error) {
 	// A check that cannot fork would fail although the job is healthy. It could also take the last thread from the Go
 	// runtime, which would crash this program.
 	if r.isCheck && !hasRoomForThreads(checkProcesses) {
@@ -75,9 +75,10 @@ func (r *run) launch(job watchdog.Job) error {
 	}
 
 	hadOtherJobs := leasedJobs.Load() > 1
-	err := r.launchWithWatchdog(job)
+	request := func() { err = r.requestStart(job) }
+	inTurn(request)
 	if errors.Is(err, errNoWatchdog) { // retry once, because the idle watchdog may just have been killed
-		err = r.launchWithWatchdog(job)
+		inTurn(request)
 	}
 
 	if (r.IgnoreSignals || hasLowProcessLimit()) && r.session != nil && isAtProcessLimit(err) {
@@ -111,15 +112,17 @@ func isAtProcessLimit(err error) bool {
 	return errors.Is(err, syscall.EAGAIN) || (errors.Is(err, errNoWatchdog) && hasLowProcessLimit())
 }
 
-// launchMu serializes job starts under a low process limit, so that each start sees how much room remains.
+// launchMu serializes the steps of job starts under a low process limit.
 var launchMu sync.Mutex
 
-func (r *run) launchWithWatchdog(job watchdog.Job) error {
+// inTurn runs a step of a job's start. Under a low process limit, the jobs take turns. Each start then sees how much
+// room remains, and the Go runtime needs no thread for each job that is in a system call.
+func inTurn(step func()) {
 	if hasLowProcessLimit() {
 		launchMu.Lock()
 		defer launchMu.Unlock()
 	}
-	return r.requestStart(job)
+	step()
 }
 
 // requestStart borrows a watchdog and asks it to start job. If the watchdog is at fault, the error wraps

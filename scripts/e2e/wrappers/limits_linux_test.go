@@ -91,6 +91,21 @@ func TestQueueWorkerStaysBelowTheProcessLimit(t *testing.T) {
 	assert.NotContains(t, stderr, "no watchdog", "the worker's stderr")
 }
 
+// Every job searches PATH for its command, and the Go runtime starts a thread for each slow system call. strace slows
+// the search down as a busy machine does.
+func TestQueueWorkerSearchesPathForOneJobAtATimeUnderALowProcessLimit(t *testing.T) {
+	f := newFixture(t, ensemble(t))
+	t.Parallel()
+
+	f.run(fmt.Sprintf(`cp zooctl copy; seq 40 | zooctl queue push $P --lines
+		strace -f -qq --seccomp-bpf -e trace=%%%%stat -e inject=%%%%stat:delay_exit=20000 -P /bin/true -o searches \
+			setpriv --reuid %d --regid %[1]d --clear-groups prlimit --nproc=34 bash -c \
+			'PATH=/bin GOMAXPROCS=1 exec -a zooctl ./copy queue work $P -j 40 --until-empty --tries 1 -- true' 2> stderr
+		[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, 500_000_000+os.Getpid()))
+
+	assert.Contains(t, f.read("searches"), "DELAYED", "strace output")
+}
+
 func TestZooctlSurvivesAJobThatExhaustsTheProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
