@@ -22,7 +22,7 @@ jobs:
           - { name: Lint and tests, cache: tests, targets: lint test test-slow test-timed }
           - { name: Race detector, cache: race, targets: race }
           - { name: Apache ZooKeeper, cache: apache, targets: apache-sample }
-          - { name: ClickHouse Keeper, cache: keeper, targets: test-clickhouse }
+          - { name: ClickHouse Keeper, cache: keeper, targets: clickhouse-sample }
           - { name: Compatibility, cache: compat, targets: compat fixtures test-client-suites }
           - { name: Jobs and networks, cache: jobs, targets: wrappers test-default-flags fleet stalls }
           - { name: Packages and platforms, cache: platforms, targets: cross packages macos windows }

@@ -104,6 +104,10 @@ test-clickhouse: ## run the scripts, and the tests that need it, on a real Click
 	scripts/ci/install.sh keeper
 	scripts/ci/keeper.sh $(flags)
 
+clickhouse-sample: ## like 'test-clickhouse', with only Keeper's own scripts and those of the znode commands
+	scripts/ci/install.sh keeper
+	scripts/ci/keeper.sh sample $(flags)
+
 ## Tests of the other systems, on Linux or on that system
 
 macos: ## run the platform-specific tests with the macOS code, emulated on Linux ('nightly' runs all)

@@ -62,22 +62,25 @@ each_change() {
   part test
   part test-slow
   part test-timed
-  part test-clickhouse
 
   # This check runs at low priority, on the CPU time that the following tests leave unused.
   niceness=19 part cross &
   # These targets need little CPU time.
   (
     niceness=10 part packages &
+    part clickhouse-sample
     part test-default-flags &
     part test-client-suites &
     part stalls &
     part wrappers
     wait
   )
-  part fleet
-  # This runs alone, because the recorded cluster has fixed ports that another test could take.
-  part compat
+  # The recorded cluster of compat has fixed ports that another test could take, but fleet has its own networks.
+  (
+    part fleet &
+    part compat
+    wait
+  )
   (
     part race &
     part fixtures
