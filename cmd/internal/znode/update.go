@@ -108,8 +108,11 @@ func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	decompress := argv == nil || f.decode != ""
-	stat, err := g.Update(path, decompress, edit)
+	update := g.Update
+	if argv == nil || f.decode != "" {
+		update = g.UpdateDecompressed
+	}
+	stat, err := update(path, edit)
 	if errors.Is(err, errFilterFailed) {
 		a.IO.Notice("update " + path + ": " + errFilterFailed.Error())
 		return cli.Exit(code)

@@ -167,7 +167,7 @@ func TestScriptedUpdateProceedsSilentlyUnderContention(t *testing.T) {
 	must.Get(f.Set("/app/b", []byte("saved"), ops.Any, false))(t)
 
 	conflicts := 0
-	must.Get(f.Update("/app/a", false, func([]byte) ([]byte, error) {
+	must.Get(f.Update("/app/a", func([]byte) ([]byte, error) {
 		if conflicts++; conflicts <= maxSaveAttempts {
 			must.Get(f.conn.Set(t.Context(), "/app/a", []byte("theirs"), ops.Any))(t)
 		}
@@ -195,7 +195,7 @@ func TestUnattendedUpdateIsSavedOnlyIfItErasesAValue(t *testing.T) {
 			must.Get(f.Remove([]string{"/app/b"}, ops.RemoveOptions{Recursive: true}))(t)
 
 			results := test.results
-			must.Get(f.Update("/app/a", false, func([]byte) ([]byte, error) {
+			must.Get(f.Update("/app/a", func([]byte) ([]byte, error) {
 				result := results[0]
 				results = results[1:]
 				if len(results) > 0 {

@@ -103,17 +103,26 @@ func excerpt(data []byte) string {
 	return fmt.Sprintf("%q… (%d bytes)", data[:maxBytes], len(data))
 }
 
-// Update replaces the data of a znode with the result of edit. See [ops.Conn.Update]. If decompress is true, edit
-// works on the decompressed value; see [content.Unpack].
-func (g *Gate) Update(path string, decompress bool, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
+// Update replaces the data of a znode with the result of edit. See [ops.Conn.Update].
+func (g *Gate) Update(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
 	c := &change{}
 	g.prepareSingleWrite(c)
-	return g.update(path, c, decompress, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
+	return g.update(path, c, asStored, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
 }
+
+// UpdateDecompressed is like Update, but edit works on the decompressed value. See [content.Unpack].
+func (g *Gate) UpdateDecompressed(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
+	c := &change{}
+	g.prepareSingleWrite(c)
+	return g.update(path, c, content.Unpack, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
+}
+
+// asStored treats any value as uncompressed.
+func asStored(data []byte) (content.Unpacked, error) { return content.Unpacked{Plain: data}, nil }
 
 // Replace replaces the data of a znode that still has the czxid and version in seen.
 func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error) {
-	return g.update(path, &change{draft: &journal.Draft{}}, false, func(_ []byte, now ops.Stat) ([]byte, error) {
+	return g.update(path, &change{draft: &journal.Draft{}}, asStored, func(_ []byte, now ops.Stat) ([]byte, error) {
 		if now.Czxid != seen.Czxid || now.Version != seen.Version {
 			return nil, ops.ErrBadVersion
 		}
@@ -121,7 +130,7 @@ func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error
 	})
 }
 
-func (g *Gate) update(path string, c *change, decompress bool, edit func([]byte, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
+func (g *Gate) update(path string, c *change, unpack func([]byte) (content.Unpacked, error), edit func([]byte, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
 	c.subject = path
 	c.setValuePath = path
 	c.promptDescription = fmt.Sprintf("changes %s in %s", path, g.Ensemble)
@@ -129,14 +138,11 @@ func (g *Gate) update(path string, c *change, decompress bool, edit func([]byte,
 	savesOnlyErasure := c.draft == nil
 	attempts := 0
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
-		stat, err = conn.Update(ctx, path, func(old []byte, seen ops.Stat) (_ []byte, err error) {
-			value := content.Unpacked{Plain: old}
-			if decompress {
-				if value, err = content.Unpack(old); err != nil {
-					return nil, err
-				}
+		stat, err = conn.Update(ctx, path, func(old []byte, seen ops.Stat) ([]byte, error) {
+			value, err := unpack(old)
+			if err != nil {
+				return nil, err
 			}
-
 			data, err := edit(value.Plain, seen)
 			if err != nil {
 				return nil, err
