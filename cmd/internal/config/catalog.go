@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -128,5 +127,8 @@ func mergeSources(n *yaml.Node) []*yaml.Node {
 }
 
 func resolveAlias(n *yaml.Node) *yaml.Node {
-	return cmp.Or(n.Alias, n)
+	if n.Kind == yaml.AliasNode {
+		return n.Alias
+	}
+	return n
 }
