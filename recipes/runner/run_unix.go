@@ -12,9 +12,9 @@ import (
 
 	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/session"
-	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
@@ -235,10 +235,10 @@ func (r *run) handleReport(report watchdog.Report) (over bool) {
 		r.recordStatus(report.Status)
 		r.releaseTerminal() // Ctrl-C must reach this program while it waits for the job's remaining processes
 	case watchdog.ShutdownNotice:
-		r.handleNotice(report.Notice, zpath.Summarize(report.Names))
+		r.handleNotice(report.Notice, joinNames(report.Names))
 	case watchdog.SignalDenied:
 		r.outcome.Unsignalled = true
-		r.warn("%s", runAsOwner.With(zpath.Summarize(report.Names)))
+		r.warn("%s", runAsOwner.With(joinNames(report.Names)))
 	case watchdog.JobDone:
 		r.recordStatus(report.Status)
 		r.recordOverdue(report.At)
@@ -303,6 +303,9 @@ func (r *run) recordStatus(status syscall.WaitStatus) {
 	r.recordKeyOutcome()
 	r.propagateKeySignal()
 }
+
+// joinNames returns the names of processes for a message.
+func joinNames(names []string) string { return elide.List(names, 5) }
 
 func (r *run) message(format string, args ...any) { r.enqueueMessage(r.OnMessage, format, args) }
 

@@ -1,4 +1,4 @@
-// Package elide shortens names and values for display.
+// Package elide shortens names, values and lists for display.
 package elide
 
 import (

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/ops/acl"
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/selector"
-	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -59,7 +59,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		return nil, err
 	}
 
-	c.promptDescription = fmt.Sprintf("changes the ACLs of %s (%s) in %s", zpath.List(roots, maxPromptPaths), FormatZnodeCount(len(selected)), g.Ensemble)
+	c.promptDescription = fmt.Sprintf("changes the ACLs of %s (%s) in %s", elide.List(roots, maxPromptPaths), FormatZnodeCount(len(selected)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		known := keepLocksInUse(ctx, conn, restrictedRoots(roots, plannedChanges(lists, version, edit)))
 

@@ -9,9 +9,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -41,7 +41,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	}
 
 	c.alwaysConfirm = true
-	c.promptDescription = fmt.Sprintf("--delete deletes the matches in %s (%s) from %s", zpath.List(typed, maxPromptPaths), FormatZnodeCount(len(targets)), g.Ensemble)
+	c.promptDescription = fmt.Sprintf("--delete deletes the matches in %s (%s) from %s", elide.List(typed, maxPromptPaths), FormatZnodeCount(len(targets)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.Progress("deleted", len(targets))
 		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})

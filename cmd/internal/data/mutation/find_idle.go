@@ -10,10 +10,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
-	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -41,7 +41,7 @@ type idleRemoval struct {
 func (g *Gate) deleteIdle(subject string, roots []string, filter *find.Filter, failures ops.Failures) (int, error) {
 	r := &idleRemoval{gate: g, filter: filter, roots: roots, failures: failures}
 	r.change = change{subject: subject, alwaysConfirm: true, refresh: r.readUndoState, write: r.deleteAll}
-	r.promptDescription = fmt.Sprintf("--delete deletes %s, with all descendants, from %s", zpath.List(roots, maxPromptPaths), g.Ensemble)
+	r.promptDescription = fmt.Sprintf("--delete deletes %s, with all descendants, from %s", elide.List(roots, maxPromptPaths), g.Ensemble)
 
 	err := g.Do(r.readUndoState)
 	if err == nil {

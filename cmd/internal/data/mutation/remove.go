@@ -8,9 +8,9 @@ import (
 
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -120,7 +120,7 @@ func (r *removal) preparePrompt(ctx context.Context, conn *ops.Conn) error {
 	}
 
 	r.alwaysConfirm = r.alwaysConfirm && r.total > 0
-	r.promptDescription = fmt.Sprintf("deletes %s (%s) from %s", zpath.List(r.roots, maxPromptPaths), FormatZnodeCount(r.total), r.gate.Ensemble)
+	r.promptDescription = fmt.Sprintf("deletes %s (%s) from %s", elide.List(r.roots, maxPromptPaths), FormatZnodeCount(r.total), r.gate.Ensemble)
 	return nil
 }
 

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
-	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -89,4 +89,4 @@ func rejectMatchAll(patterns, matches []string) error {
 const maxPromptPaths = 10
 
 // summarizePaths formats paths as "/a" or "/a and 2 more".
-func summarizePaths(paths []string) string { return zpath.List(paths, 1) }
+func summarizePaths(paths []string) string { return elide.List(paths, 1) }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/ops/inherit"
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/wire"
-	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -35,7 +35,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	t := &transaction{writes: writes}
 	t.draft = &journal.Draft{}
 	t.subject = summarizePaths(pathsOf(writes))
-	t.promptDescription = fmt.Sprintf("applies %d operations to %s in %s", len(writes), zpath.List(distinct(pathsOf(writes)), maxPromptPaths), g.Ensemble)
+	t.promptDescription = fmt.Sprintf("applies %d operations to %s in %s", len(writes), elide.List(distinct(pathsOf(writes)), maxPromptPaths), g.Ensemble)
 
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
 		results, err = conn.MultiWithPlaceholders(ctx, writes)
