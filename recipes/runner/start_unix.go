@@ -115,8 +115,8 @@ func isAtProcessLimit(err error) bool {
 // launchMu serializes the steps of job starts under a low process limit.
 var launchMu sync.Mutex
 
-// inTurn runs a step of a job's start. Under a low process limit, the jobs take turns. Each start then sees how much
-// room remains, and the Go runtime needs no thread for each job that is in a system call.
+// inTurn runs a step of a job's start. Under a low process limit, jobs start one at a time. Each job can then count
+// the threads that are still available, and Go does not start a thread for every job that is in a system call.
 func inTurn(step func()) {
 	if hasLowProcessLimit() {
 		launchMu.Lock()
