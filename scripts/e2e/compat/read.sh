@@ -99,6 +99,7 @@ recipes() {
     run zooctl pool worker /dependencies --tags late --until-empty -- true
     run sh -c 'zooctl pool wait /dependencies join | cut -f 1-4'
   fi
+  if since f83103e87; then run zooctl lock run /once-cut --once-per 36500d -- echo again; fi
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }
 
@@ -162,6 +163,21 @@ marked_exports() {
   run zooctl import mixed.jsonl /from-mixed -o json
 }
 
+# explicit_acls imports copies that list open ACLs. A record that is added without an ACL inherits its parent's.
+explicit_acls() {
+  local copy
+  sed 's#^end: 3$#path: /private/added\n---\nend: 4#' private.yaml >added.yaml
+  run zooctl import added.yaml -o json
+  run content /private
+
+  for copy in open.yaml open-folder; do
+    zooctl rm /private/open
+    run zooctl import "$copy" /private/open -o json
+    run zooctl acl get /private/open
+  done
+  zooctl rm -r /private >/dev/null
+}
+
 moves() {
   local name
   for name in copying deleting; do
@@ -194,11 +210,12 @@ lost_mirrors() {
   zooctl cluster down lost
 }
 
+# seeded_cluster NAME SEED checks that a cluster rejects another seed, and accepts its own.
 seeded_cluster() {
-  run zooctl cluster up seeded --seed queue.jsonl.gz
-  run sh -c 'zooctl cluster up seeded --seed tree.yaml >/dev/null'
-  run zooctl --cluster seeded get /after-seed
-  zooctl cluster down seeded
+  run zooctl cluster up "$1" --seed queue.jsonl.gz
+  run sh -c "zooctl cluster up $1 --seed $2 >/dev/null"
+  run zooctl --cluster "$1" get /after-seed
+  zooctl cluster down "$1"
 }
 
 single_writes() (
@@ -217,7 +234,8 @@ recorded_terminals() {
   run zooctl get /typed
 }
 
-if since 478c3a99; then seeded_cluster; fi
+if since 478c3a99; then seeded_cluster seeded tree.yaml; fi
+if since f83103e87; then seeded_cluster seeded-private private.yaml; fi
 if since b90323e4; then lost_mirrors; fi
 run zooctl cluster ls
 zooctl cluster up kept >/dev/null || exit
@@ -231,6 +249,7 @@ if since 5b216d0; then trees; fi
 if since 272bd949; then single_writes; fi
 if since 9abe8d54; then XDG_STATE_HOME=$HOME/typed recorded_terminals; fi
 if since d9039d954; then marked_exports; fi
+if since f83103e87; then explicit_acls; fi
 if since 44c269e; then
   run zooctl import queue.jsonl.gz /from-queue -o json
   run zooctl queue push /from-queue last

@@ -89,6 +89,7 @@ recipes() {
   zooctl lock run /named --id web1 --history 3 -- true
   zooctl lock run /named-once --id web1 --once -- true
   zooctl lock run /named-failed --id web1 --once-per 36500d -- false || true
+  zooctl lock run /once-cut --once-per 36500d --grace 100ms -- sh -c 'tail -f /dev/null &' || true
   zooctl lock run /kept -- zooctl set /kept 'set under its lock'
   zooctl queue push /queues/tickets before
   kill_a_push /queues/tickets
@@ -165,6 +166,8 @@ marked_exports() {
   zooctl create /private/open public --acl world:anyone:cdrwa
   zooctl export /private private.yaml
   zooctl cp /private private-folder
+  zooctl export /private/open open.yaml
+  zooctl cp /private/open open-folder/
   zooctl rm -r /private
 
   # Without a watch, a slow export finds no consistent state beside a writer.
@@ -228,6 +231,10 @@ zooctl cluster down kept --keep-data
 zooctl cluster up seeded -n 1 --ports 24184 --seed tree.yaml
 zooctl create /after-seed value
 zooctl cluster down seeded --keep-data
+
+zooctl cluster up seeded-private -n 1 --ports 24184 --seed private.yaml
+zooctl create /after-seed value
+zooctl cluster down seeded-private --keep-data
 
 printf 'dataDir=server\nclientPort=0\nsnapCount=20\n' >zoo.cfg
 zooctl server --config zoo.cfg >address & server=$!

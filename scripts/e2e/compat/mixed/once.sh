@@ -19,8 +19,8 @@ check /shared --once-per 24h
 check /shared /y --once-per 24h
 prints '' "$B" lock run /shared --once-per 24h -- echo again
 
-# Each version reads the other's record of a run that was cut short. The job runs again, because the last release
-# neither writes nor checks the mark that prevents it.
-exits 1 "$A" lock run /cut --once-per 24h --grace 100ms -- sh -c 'tail -f /dev/null &'
+# A run that one version has cut short keeps the other from repeating the job in the same period.
+exits 1 "$A" lock run /cut --once-per 36500d --grace 100ms -- sh -c 'tail -f /dev/null &'
 "$B" status /cut | grep 'exit code 1'
-prints again "$B" lock run /cut --once-per 24h -- echo again
+exits 1 "$B" lock run /cut --once-per 36500d -- touch repeated
+[ ! -e repeated ]
