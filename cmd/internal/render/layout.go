@@ -21,7 +21,7 @@ import (
 func (w *textWriter) writeBorderedTable(head []string, rows iter.Seq2[[]any, error]) error {
 	w.terminal, w.colour = true, false
 	const borders = 4
-	return w.layout(head, rows, math.MaxInt, &tableFit{windowWidth: w.width - borders, gap: 3}, func(name string) string { return name })
+	return layout(w, head, rows, math.MaxInt, &tableFit{windowWidth: w.width - borders, gap: 3}, func(name string) string { return name })
 }
 
 // batchRows is the number of rows laid out at once in a borderless table, so that output starts before all
@@ -31,13 +31,16 @@ const batchRows = 500
 // writeBorderlessTable draws a borderless table for a terminal. An empty table has no heading.
 func (w *textWriter) writeBorderlessTable(head []string, rows iter.Seq2[[]any, error], wideColumns ...string) error {
 	fit := &tableFit{windowWidth: w.width, gap: 2, wrapAll: head == nil, wideColumns: wideColumns}
-	return w.layout(head, rows, batchRows, fit, strings.ToUpper,
+	return layout(w, head, rows, batchRows, fit, strings.ToUpper,
 		tablewriter.WithRenderer(&borderlessRenderer{out: w.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
 }
 
 // layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
 // headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
-func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSize int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
+//
+// Keep tablewriter's types out of the signatures of textWriter's methods. Otherwise every package that imports
+// render compiles the library's generic types again, which takes more than a second each.
+func layout(w *textWriter, head []string, rows iter.Seq2[[]any, error], batchSize int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
 	table := tablewriter.NewTable(w, append(style,
 		tablewriter.WithHeaderAutoFormat(tw.Off),
 		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
@@ -56,7 +59,7 @@ func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 		}
 
 		if first {
-			w.setHeader(table, fit, head, title, batch)
+			setHeader(w, table, fit, head, title, batch)
 		}
 		for _, row := range batch {
 			if err := table.Append(w.fitRow(fit, row)); err != nil {
@@ -114,7 +117,7 @@ func (w *textWriter) writeAsRecords(head []string, rows [][]cell) error {
 
 // setHeader sets the table's heading and alignment. Columns that are numeric in the first row are
 // right-aligned.
-func (w *textWriter) setHeader(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
+func setHeader(w *textWriter, table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
 	var titles []string
 	align := make([]tw.Align, len(fit.visibleColumns))
 	for at, i := range fit.visibleColumns {
