@@ -150,3 +150,18 @@ func Hint(word string, inShell bool) string {
 	}
 	return ""
 }
+
+// Hints returns the advice that zooctl prints when a user types another tool's command, such as "rmdir". The map is
+// keyed by command name. A test in package cmd checks the advice against the command tree.
+func Hints() map[string]string {
+	all := make(map[string]string)
+	for word, hint := range hintsByWord {
+		all[word] = hint.With()
+	}
+	for _, zk := range ZkCli() {
+		if hint := Hint(zk.Name, false); hint != "" {
+			all[zk.Name] = hint
+		}
+	}
+	return all
+}

@@ -1,4 +1,4 @@
-package zkcompat_test
+package cmd_test
 
 import (
 	"regexp"
