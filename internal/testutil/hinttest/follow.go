@@ -23,10 +23,12 @@ type Step struct {
 // Find extracts a step of a hint from output. step is the name of the hint's constant, such as
 // "outcome.removeTree". The suffix ":2" selects the hint's second command.
 func Find(step, output string) (Step, error) {
-	byName, err := declaredHints()
+	pkg, _, _ := strings.Cut(step, ".")
+	byName, err := declaredHints(pkg)
 	if err != nil {
 		return Step{}, err
 	}
+
 	name, number, _ := strings.Cut(step, ":")
 	hint, ok := byName[name]
 	command, err := strconv.Atoi(cmp.Or(number, "1"))

@@ -46,7 +46,7 @@ func countStepTests(t *testing.T, root string) map[string]int {
 		}
 	}
 
-	require.NoError(t, forEachGoFile(root, isTest, "hinttest.", func(f sourceFile) {
+	require.NoError(t, forEachGoFile(os.DirFS(root), isTest, "hinttest.", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
 			if call, ok := n.(*ast.CallExpr); ok && (isSelector(call.Fun, "hinttest", "Follow") || isSelector(call.Fun, "hinttest", "Values")) {
 				if step, ok := constantText(call.Args[1]); ok {
@@ -61,7 +61,7 @@ func countStepTests(t *testing.T, root string) map[string]int {
 // untestedSteps finds the commands that zooctl's messages suggest to the user, and returns the names of those without a
 // test. The second result is a summary for the test log.
 func untestedSteps(t *testing.T, root string) (missing []string, summary string) {
-	hints, tests := must.Get(parseHintsBelow(root))(t), countStepTests(t, root)
+	hints, tests := must.Get(parseHints(os.DirFS(root), isProductionCode))(t), countStepTests(t, root)
 	allSteps, allTests := 0, 0
 	for _, name := range slices.Sorted(maps.Keys(hints)) {
 		for i := range stepCount(hints[name]) {
@@ -89,7 +89,7 @@ func TestEveryCommandSuggestedInAMessageHasATest(t *testing.T) {
 // quoted zooctl subcommand, or a quoted program name followed by a flag.
 func commandPattern(t *testing.T, root string) *regexp.Regexp {
 	var commands []string
-	require.NoError(t, forEachGoFile(root, isProductionCode, "Use:", func(f sourceFile) {
+	require.NoError(t, forEachGoFile(os.DirFS(root), isProductionCode, "Use:", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
 			if field, ok := n.(*ast.KeyValueExpr); ok && fmt.Sprint(field.Key) == "Use" {
 				if use, _ := constantText(field.Value); use != "" {
@@ -138,7 +138,7 @@ func undeclaredHints(t *testing.T, root string) (found []string) {
 	form := commandPattern(t, root)
 	isMessages := func(path string) bool { return isProductionCode(path) && !strings.HasPrefix(path, "cmd/help") }
 
-	require.NoError(t, forEachGoFile(root, isMessages, "", func(f sourceFile) {
+	require.NoError(t, forEachGoFile(os.DirFS(root), isMessages, "", func(f sourceFile) {
 		exempted := exemptNodes(f)
 		ast.Inspect(f.File, func(n ast.Node) bool {
 			if _, _, typed := parseHintConstant(n); typed || isHelp(n) || exempted[n] {

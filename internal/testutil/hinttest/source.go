@@ -14,19 +14,45 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// declaredHints returns all hint constants by name, such as outcome.removeTree. It parses the source code instead
-// of using a registry, so hints cost nothing at startup and none can be forgotten.
-var declaredHints = sync.OnceValues(func() (map[string]hints.Hint, error) {
-	root, err := moduleRoot()
+// declaredHints returns the hint constants of the packages named pkg, by names such as outcome.removeTree. It parses
+// the source code instead of using a registry, so hints cost nothing at startup and none can be forgotten.
+func declaredHints(pkg string) (map[string]hints.Hint, error) {
+	parse, _ := hintParsers.LoadOrStore(pkg, sync.OnceValues(func() (map[string]hints.Hint, error) {
+		root, err := moduleRoot()
+		if err != nil {
+			return nil, err
+		}
+
+		isInPackage := func(path string) bool { return isProductionCode(path) && filepath.Base(filepath.Dir(path)) == pkg }
+		return parseHints(untrackedDirs(root), isInPackage)
+	}))
+	return parse.(func() (map[string]hints.Hint, error))()
+}
+
+// hintParsers maps the name of a package to a function that parses its hints once.
+var hintParsers sync.Map
+
+// untrackedDirs is like [os.DirFS], but hides the directories that it lists from Go's test cache. A test that follows
+// a hint would otherwise run again after an edit of any file in the module.
+type untrackedDirs string
+
+func (root untrackedDirs) Open(name string) (fs.File, error) {
+	path := filepath.Join(string(root), name)
+	fd, err := syscall.Open(path, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err != nil {
-		return nil, err
+		return nil, &fs.PathError{Op: "open", Path: path, Err: err}
 	}
-	return parseHintsBelow(root)
-})
+	return os.NewFile(uintptr(fd), path), nil
+}
+
+func (root untrackedDirs) ReadFile(name string) ([]byte, error) {
+	return os.ReadFile(filepath.Join(string(root), name))
+}
 
 // startDir is the working directory at startup, before any test can change it.
 var startDir, _ = os.Getwd() // moduleRoot reports a failure
@@ -40,10 +66,11 @@ func moduleRoot() (string, error) {
 	return "", errors.New("the test runs outside the module")
 }
 
-func parseHintsBelow(root string) (map[string]hints.Hint, error) {
+// parseHints returns the hint constants in the files that satisfy wanted.
+func parseHints(files fs.FS, wanted func(path string) bool) (map[string]hints.Hint, error) {
 	byName := map[string]hints.Hint{}
 	var failed error
-	err := forEachGoFile(root, isProductionCode, "hints.Hint", func(f sourceFile) {
+	err := forEachGoFile(files, wanted, "hints.Hint", func(f sourceFile) {
 		for spec := range ast.Preorder(f.File) {
 			name, text, ok := parseHintConstant(spec)
 			if !ok {
@@ -102,9 +129,8 @@ func isProductionCode(path string) bool {
 	return !isTest(path) && !strings.HasSuffix(dir, "test") && !strings.HasPrefix(path, "scripts/") && dir != "internal/testutil/testkind"
 }
 
-// forEachGoFile parses each Go file below root that satisfies wanted and contains text, and passes it to use.
-func forEachGoFile(root string, wanted func(path string) bool, text string, use func(sourceFile)) error {
-	files := os.DirFS(root)
+// forEachGoFile parses each Go file that satisfies wanted and contains text, and passes it to use.
+func forEachGoFile(files fs.FS, wanted func(path string) bool, text string, use func(sourceFile)) error {
 	return fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
