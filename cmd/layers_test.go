@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testinput"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
@@ -94,6 +95,7 @@ func brokenRule(pkg, imp string) string {
 // productImports returns the imports of every package except test helpers.
 func productImports(t *testing.T) map[string][]string {
 	t.Helper()
+	testinput.Packages(t)
 	out, err := exec.Command(testkind.Program(t, "go"), "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, module+"...").Output()
 	require.NoError(t, err)
 	imports := map[string][]string{}
@@ -104,6 +106,16 @@ func productImports(t *testing.T) map[string][]string {
 	}
 	require.GreaterOrEqual(t, len(imports), 10, "number of packages found by go list")
 	return imports
+}
+
+// The tests of other projects import these packages, and must keep their environment.
+func TestPublicPackagesDoNotIsolateTheEnvironment(t *testing.T) {
+	testinput.Packages(t)
+	list := exec.Command(testkind.Program(t, "go"), "list", "-deps", "./zooctl", "../localcluster/...", "../ops/...", "../shell/...")
+	out, err := list.Output()
+	require.NoError(t, err, "go list")
+
+	assert.NotContains(t, string(out), "/testenv\n", "dependencies of the public packages")
 }
 
 func TestLayersImportOnlyAllowedPackages(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testinput"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
@@ -28,6 +29,13 @@ func findAll(t *testing.T, file, pattern string) (found []string) {
 	return found
 }
 
+// findTests returns the output of find-tests.sh.
+func findTests(t *testing.T, args ...string) string {
+	t.Helper()
+	testinput.Packages(t)
+	return string(must.Get(exec.Command("./find-tests.sh", args...).Output())(t))
+}
+
 // alternatives expands a pattern such as "Test(A|B).*" into "TestA.*" and "TestB.*".
 func alternatives(pattern string) (all []string) {
 	prefix, rest, _ := strings.Cut(pattern, "(")
@@ -40,7 +48,7 @@ func alternatives(pattern string) (all []string) {
 
 // 'go test' ignores a pattern that matches nothing, so renaming a test could silently remove it from a CI step.
 func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
-	names := strings.Fields(string(must.Get(exec.Command("./find-tests.sh", "^func Test").Output())(t)))
+	names := strings.Fields(findTests(t, "^func Test"))
 	for _, file := range must.Get(filepath.Glob(root + "cmd/internal/*/testdata/script/*.txtar"))(t) {
 		names = append(names, "TestScript/cli/"+strings.TrimSuffix(filepath.Base(file), ".txtar"))
 	}
@@ -71,11 +79,11 @@ func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 // A contributor who runs only 'make test' must learn about a missing table entry.
 func TestChecksForMissingTableEntriesAreInTheFastTier(t *testing.T) {
 	const prefix = "TestEveryCommandIsListedIn"
-	checks := must.Get(exec.Command("./find-tests.sh", "^func "+prefix).Output())(t)
-	marked := must.Get(exec.Command("./find-tests.sh", "testkind[.](Slow|Timed|Target)[(]", "cmd", "recipes").Output())(t)
+	checks := findTests(t, "^func "+prefix)
+	marked := findTests(t, "testkind[.](Slow|Timed|Target)[(]", "cmd", "recipes")
 
-	for check := range strings.Lines(string(checks)) {
-		if strings.Contains(string(marked), check) {
+	for check := range strings.Lines(checks) {
+		if strings.Contains(marked, check) {
 			t.Errorf("%s has a tier mark, want it in the fast tier", strings.TrimSpace(check))
 		}
 	}
@@ -107,6 +115,7 @@ func TestWorkflowsUseOneVersionOfEachAction(t *testing.T) {
 }
 
 func TestCleanupScriptKillsProcessLeftRunningByCommand(t *testing.T) {
+	testinput.Files(t, "kill-leftovers.sh")
 	variable := "LEFTOVER=" + t.TempDir()
 	cmd := exec.Command("./kill-leftovers.sh", "env", "-i", variable, "sh", "-ec", "setsid sleep 600 >/dev/null 2>&1 & exit 3")
 	output, err := cmd.CombinedOutput()

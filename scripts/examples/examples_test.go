@@ -21,6 +21,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testinput"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -48,6 +49,8 @@ func newWorkspace(t *testing.T) *workspace {
 
 func newWorkspaceOn(t *testing.T, servers func(t *testing.T, dir string) string) *workspace {
 	t.Helper()
+	testinput.Files(t, ".") // the example scripts
+
 	dir := t.TempDir()
 	self, err := os.Executable()
 	require.NoError(t, err)

@@ -2,6 +2,7 @@
 package scripttest
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/internal/testutil/testinput"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/wire"
@@ -112,6 +114,9 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 				return err
 			}
 			skipIfUnixIsNeeded(env, script)
+			if bytes.Contains(script, []byte("DATADIRS")) {
+				testinput.Files(t, samples)
+			}
 
 			servers := e.acquire(t, testkind.ScriptMarkers(t, file))
 			conn, err := ops.Dial(t.Context(), ops.Config{

@@ -28,15 +28,3 @@ func TestOnlyTheOutermostTestBinaryLosesTheUsersSettings(t *testing.T) {
 		}
 	}
 }
-
-// The tests of other projects import these packages, and must keep their environment.
-func TestPublicPackagesDoNotIsolate(t *testing.T) {
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("needs the go command")
-	}
-	list := exec.Command("go", "list", "-deps", "./cmd/zooctl", "./localcluster/...", "./ops/...", "./shell/...")
-	list.Dir = "../../.."
-	out, err := list.Output()
-	require.NoError(t, err, "go list")
-	assert.NotContains(t, string(out), "/testenv\n", "dependencies of the public packages")
-}
