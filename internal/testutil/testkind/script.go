@@ -63,5 +63,5 @@ func IsSlowScript(t *testing.T, file string) bool {
 // RunsScript reports whether this run includes the tier of a script.
 func RunsScript(t *testing.T, file string) bool {
 	t.Helper()
-	return ScriptMarkers(t, file).Tier == tier() || tier() == "all"
+	return runsTier(ScriptMarkers(t, file).Tier)
 }

@@ -4,7 +4,7 @@
 //
 // The Makefile and scripts/ci configure a run with -short and these environment variables:
 //
-//	ZOOCTL_TEST_TIER=fast|slow|all  the tiers to run; the default is fast, or all if -run is given
+//	ZOOCTL_TEST_TIER=fast,slow      the tiers to run, or all; the default is fast, or all if -run is given
 //	ZOOCTL_TEST_ENGINE=apache       tests use Apache ZooKeeper servers
 //	ZOOCTL_TEST_DIST=DIR            the Apache distribution; the default is the installed one
 //	ZOOCTL_TEST_APACHE=required     'make tools' has run, so a missing tool is a failure

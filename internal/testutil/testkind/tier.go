@@ -3,6 +3,8 @@ package testkind
 import (
 	"flag"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -12,7 +14,7 @@ import (
 // Call Slow in the Test function itself, because 'make test-slow' finds the slow tests by searching the source.
 func Slow(t testing.TB) {
 	t.Helper()
-	if !RunsSlowTier() {
+	if !runsTier("slow") {
 		t.Skip("slow: 'make test-all' runs it")
 	}
 }
@@ -23,24 +25,18 @@ func Slow(t testing.TB) {
 // Call Timed in the Test function itself, instead of [Slow].
 func Timed(t testing.TB) {
 	t.Helper()
-	if !RunsTimedTests() {
+	if !runsTier("timed") {
 		t.Skip("needs an idle machine: 'make test-timed' runs it")
 	}
 }
 
-// RunsTimedTests reports whether this run includes the tests that call [Timed].
-func RunsTimedTests() bool { return tier() == "timed" || tier() == "all" }
-
-// RunsSlowTier reports whether this run includes the slow tier.
-func RunsSlowTier() bool { return tier() == "slow" || tier() == "all" }
-
-// tier returns "fast", "slow", "timed" or "all". By default, a test that is selected with -run is never skipped as slow.
-func tier() string {
-	if name := os.Getenv("ZOOCTL_TEST_TIER"); name != "" {
-		return name
+// runsTier reports whether this run includes the tier "fast", "slow" or "timed". By default, a test that is selected
+// with -run is never skipped as slow.
+func runsTier(tier string) bool {
+	if selected := os.Getenv("ZOOCTL_TEST_TIER"); selected != "" {
+		return selected == "all" || slices.Contains(strings.Split(selected, ","), tier)
 	}
-	if run := flag.Lookup("test.run"); run != nil && run.Value.String() != "" {
-		return "all"
-	}
-	return "fast"
+
+	run := flag.Lookup("test.run")
+	return tier == "fast" || (run != nil && run.Value.String() != "")
 }
