@@ -118,10 +118,11 @@ windows: ## run the platform-specific tests with the Windows build, under Wine; 
 
 ## Checks of the source and the release
 
-cross: ## check the code for other systems, and link the debug builds
+# Without inlining, the forked helpers of package runner can exceed the stack limit, which only the linker checks.
+cross: ## check the code for other systems, and link debug builds of the runner
 	GOOS=darwin GOARCH=arm64 go vet ./...
 	GOOS=windows GOARCH=amd64 go vet ./...
-	for arch in amd64 arm64; do GOOS=linux GOARCH=$$arch go build -gcflags='all=-N -l' -ldflags=-w -o /dev/null ./cmd/zooctl || exit; done
+	for arch in amd64 arm64; do GOOS=linux GOARCH=$$arch go test -c -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./recipes/runner || exit; done
 
 test-readme: ## run the README's commands as another user, with the newest Go and unusual settings; needs Debian and root
 	scripts/ci/install.sh locales
