@@ -7,7 +7,8 @@ makefiles := Makefile scripts/ci/ci.mk
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9.-]*\):.*/\1/p' $(makefiles))
 export CGO_ENABLED ?= 0
 # Tests, vet and releases compile with the same flags, so they share the build cache. 'lint' runs vet.
-export GOFLAGS ?= -trimpath -vet=off
+# The linker would discard the debugging information, which takes time to compile. Stack traces do not need it.
+export GOFLAGS ?= -trimpath -vet=off -gcflags=all=-dwarf=false
 # Every target except 'test', 'test-slow', 'test-timed' and 'race' runs all tiers.
 export ZOOCTL_TEST_TIER := all
 # With CDPATH, cd prints the directory and may choose another one.
@@ -30,10 +31,10 @@ list_targets := awk -F ':.*\#\# ' '/^\#\# / { print gap substr($$0, 4) ":"; gap 
 ## Everyday targets
 
 build: ## build ./zooctl
-	go build -trimpath -o zooctl ./cmd/zooctl
+	go build -trimpath -ldflags=-w -o zooctl ./cmd/zooctl
 
 install: ## install zooctl in the bin directory of GOPATH
-	go install -trimpath ./cmd/zooctl
+	go install -trimpath -ldflags=-w ./cmd/zooctl
 
 test: ## run the fast tests; pkg=./DIR selects packages, and run=PATTERN selects tests of any tier
 	ZOOCTL_TEST_TIER=$(if $(value run),all,fast) $(gotest) $(if $(value run),-run '$(value run)') $(flags) $(pkg)

@@ -14,7 +14,7 @@ tag=$(git tag --points-at HEAD --sort=version:refname | sed -nE '/^v[0-9]+\.[0-9
 
 # Keep user and machine settings out of the packages, so that the build is reproducible.
 umask 022
-export TZ=UTC LC_ALL=C GOFLAGS=-trimpath CGO_ENABLED=0
+export TZ=UTC LC_ALL=C GOFLAGS='-trimpath -gcflags=all=-dwarf=false' CGO_ENABLED=0
 scripts/ci/install.sh image-programs
 export TOOLS_CACHE=$root/.cache # the clone has no cache
 clone=$(mktemp -d)
