@@ -15,6 +15,7 @@ export ZOOCTL_TEST_TIER := all
 unexport CDPATH
 pkg := ./...
 run :=
+tiers := fast
 group :=
 name :=
 cache := $(CURDIR)/.cache
@@ -36,8 +37,8 @@ build: ## build ./zooctl
 install: ## install zooctl in the bin directory of GOPATH
 	go install -trimpath -ldflags=-w ./cmd/zooctl
 
-test: ## run the fast tests; pkg=./DIR selects packages, and run=PATTERN selects tests of any tier
-	ZOOCTL_TEST_TIER=$(if $(value run),all,fast) $(gotest) $(if $(value run),-run '$(value run)') $(flags) $(pkg)
+test: ## run the fast tests that a change affects; pkg=./DIR selects packages, and run=PATTERN selects tests of any tier
+	ZOOCTL_TEST_TIER=$(if $(value run),all,$(tiers)) $(gotest) $(if $(value run),-run '$(value run)') $(flags) $(pkg)
 
 test-all: ## run the tests of all tiers
 	$(MAKE) -j 1 -k test test-slow test-timed
@@ -47,7 +48,7 @@ check-command: ## report everything that a command lacks, as in: make check-comm
 
 # More rounds of the dry-run property test would exceed the timeout.
 race: ## run the fast tests of the concurrent packages with the race detector ('nightly' runs all); needs a C compiler
-	ZOOCTL_TEST_TIER=$(if $(ZOOCTL_TEST_NIGHTLY),all,fast) DRY_RUN_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
+	ZOOCTL_TEST_TIER=$(if $(ZOOCTL_TEST_NIGHTLY),all,fast) DRY_RUN_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -count=1 -race -short \
 		$(if $(ZOOCTL_TEST_NIGHTLY),./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories,$(concurrent))
 
 lint: ## check formatting, and lint the Go code, the Python and shell scripts, and the GitHub workflows; needs 'make tools'

@@ -17,6 +17,9 @@ test-old-ensemble: ## follow the guides on an old ensemble with a very wide znod
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 
+test-inputs: ## check that Go's test cache knows every file that the fast tests and their child processes read; needs Linux
+	ZOOCTL_TEST_TIER=fast $(gotest) -count=1 "-exec='$(CURDIR)/scripts/ci/check-inputs.sh'" $(pkg)
+
 test-default-flags: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
 	ZOOCTL_TEST_DEFAULT_FLAGS=required $(gotest) -count=1 -v ./scripts/e2e/everyday
 

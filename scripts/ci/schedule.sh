@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.." || exit
 # scripts/ci/gotest, because count.sh fails if no test has passed.
 nightly_groups='
 tiers        test-timed test-old-ensemble test test-slow
-scripts      test-shell histories
+scripts      test-shell test-inputs histories
 keeper       test-clickhouse
 apache       apache-3.10
 apache-older apache-3.8 apache-3.9
