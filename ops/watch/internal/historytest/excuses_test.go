@@ -1,0 +1,55 @@
+package historytest
+
+import (
+	"github.com/zooctl/zooctl/internal/zk/zpath"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/watch"
+)
+
+// These predicates are the only exceptions from the rules. Each describes a known limit and its reason. Do not add or
+// widen one to make a history pass, unless the documentation states that limit.
+
+// mayHaveMissedUnreadableZnodes postpones a comparison. Changes to an unreadable znode send no event, and neither does
+// the repair of its ACL, so a follower learns of them only by polling.
+func (r *run) mayHaveMissedUnreadableZnodes() bool { return r.needsPoll }
+
+// ancestorEventMayBeWithheld excuses the order of a znode's events and those of its relatives. The servers withhold the
+// events of an unreadable znode, but send those of its readable descendants.
+func (r *run) ancestorEventMayBeWithheld(e watch.Event) bool { return r.wasHidden(e.Path) }
+
+// matchMayBeWithheld excuses a wait that succeeds wrongly. The servers withhold the events of an unreadable match, so
+// the wait cannot know it.
+func (p *process) matchMayBeWithheld() bool { return p.hasSeen(tree.hasHidden) }
+
+// shortLivedZnodeMayBeOutOfOrder excuses the order of a znode that was gone before it could be read. If its events
+// arrive after a batch has begun, they may be reported after the parent's deletion. Postponing such znodes would flood
+// a slow link.
+func (r *run) shortLivedZnodeMayBeOutOfOrder(e watch.Event) bool {
+	hasWholeBatches := r.history.debounce == "pause" && !r.hasRaced
+	return wasNeverRead(e) && !hasWholeBatches
+}
+
+// mergeMayDropEarlierDeletions excuses a deletion that precedes a child's. [watch.Merge] keeps only the child's last
+// deletion, which may belong to a later parent.
+func (r *run) mergeMayDropEarlierDeletions() bool { return r.history.debounce == "settle" }
+
+// mayVanishBelowUnreadableZnode excuses a live znode that is reported as deleted, and later as created. The watcher
+// cannot list an unreadable ancestor that was recreated, or that a full read finds.
+func (r *run) mayVanishBelowUnreadableZnode(e watch.Event) bool {
+	for hidden := range r.everHidden {
+		if zpath.Within(e.Path, hidden) && (r.deletions[hidden] > 0 || e.Synthetic) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayVanishBelowRecreatedParent excuses the same with one-time watches. If a write has used up the parent's watch, and
+// the parent is recreated during a read, the watcher finds the new children before it notices the new parent.
+func (r *run) mayVanishBelowRecreatedParent(e watch.Event) bool {
+	return r.bench.hasOneTimeWatches && r.hasRaced && r.deletions[ops.Parent(e.Path)] > 0
+}
+
+// fullReadMayKeepOldChildCount excuses the number of children in an event of a pattern. If a child is deleted during
+// a full read, the watcher never knows the child, and has no change to report.
+func (r *run) fullReadMayKeepOldChildCount(e watch.Event) bool { return e.Synthetic && r.hasRaced }
