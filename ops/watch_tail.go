@@ -272,6 +272,14 @@ func (t *Tail) Pending(path string) Notice {
 	return Notice{Path: path}
 }
 
+// HasNotices reports whether [Tail.Take] has notices to return, or would fail with [ErrMissed]. If it reports false
+// after a read, no znode has changed since the last Take, as far as the servers send events.
+func (t *Tail) HasNotices() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.notices) > 0 || t.overflowed || await.IsClosed(t.ended)
+}
+
 // wakeReader unblocks a current or future call to Take or Wait.
 func (t *Tail) wakeReader() {
 	await.Notify(t.hasNotices)

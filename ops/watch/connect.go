@@ -52,7 +52,7 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	}
 	w.tail = tail
 
-	reads, err := w.read(ctx, w.opts.Paths, true)
+	reads, err := w.readAll(ctx)
 	if err == nil {
 		err = w.checkRoots(ctx, reads[:len(w.opts.Paths)])
 	}
@@ -89,7 +89,12 @@ func (w *Watcher) checkRoots(ctx context.Context, roots []readResult) error {
 		if r.Err != nil && !errors.Is(r.Err, ops.ErrNoNode) {
 			continue
 		}
-		if pzxid := w.cachedPzxid(r.path); r.Stat.Pzxid < pzxid && !w.dataLost {
+
+		pzxid := w.cachedPzxid(r.path)
+		if !w.opened {
+			pzxid = max(pzxid, w.opts.EarlierPzxid)
+		}
+		if r.Stat.Pzxid < pzxid && !w.dataLost {
 			if lost, err := w.conn.RolledBack(ctx, r.path, pzxid); err != nil {
 				return err
 			} else if lost {

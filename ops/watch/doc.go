@@ -34,7 +34,26 @@
 // so the Watcher also polls: two seconds after a change, then at growing intervals of up to a minute. It
 // polls less often if necessary to stay below 20 KB per second. With more than 20 znodes, that schedule covers
 // only Options.Paths and the unreadable znodes. The others are polled in rotation, 60 a minute, parents first.
-// Changes found by polling are marked Synthetic and Coalesced.
+// Changes found by polling are marked Synthetic and Coalesced. Without persistent watches, the Watcher polls only
+// the unreadable znodes.
 //
-// The package never writes znodes. It reports an ACL change only if that makes a znode unreadable.
+// The package never writes znodes. It reports an ACL change only if that makes a znode unreadable or readable. A
+// znode that becomes readable is reported as [Changed], or as [Created] if it has never been read.
+//
+// # Invariants of the cache
+//
+// The Watcher reads znodes in batches, and the tree can change between any two requests. In whichever order the
+// notices and the replies arrive, the following holds after each batch:
+//
+//  1. The cache of a recursive watch is a tree. A znode enters it after its parent and leaves it before its parent,
+//     and the events have that order. An unreadable znode keeps its place, and its children.
+//  2. Each znode is cached as its latest read found it. A znode leaves the cache only if a read shows that it or an
+//     ancestor was deleted.
+//  3. Every child of a readable znode is cached, or will be announced by a notice or found by a poll. The children
+//     are listed whenever notices may not have announced them all, and a listed child is read unless it is known to
+//     exist.
+//  4. Every cached znode is watched, has a pending notice, or is unreadable and polled.
+//
+// Hence the cache equals the servers' tree whenever no notice is pending, apart from changes whose events the
+// servers withhold. Otherwise it may combine states of different znodes that never existed together.
 package watch

@@ -12,7 +12,7 @@ type Kind string
 // The kinds of events.
 const (
 	Created  Kind = "created"
-	Changed  Kind = "changed" // the data changed
+	Changed  Kind = "changed" // the data changed, or became readable again
 	Deleted  Kind = "deleted"
 	Children Kind = "children" // the child list changed; normally only for non-recursive watches
 	Denied   Kind = "denied"   // the znode became unreadable

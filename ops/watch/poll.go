@@ -16,6 +16,9 @@ import (
 // never trigger events. The Watcher therefore polls: soon after a change, and with exponential backoff while
 // nothing changes. In a large tree, most znodes are polled in rotation instead, so that the cost does not depend
 // on the size of the tree.
+//
+// Servers without persistent watches withhold no events, but a denied read sets no watch. There, the Watcher polls
+// only the unreadable znodes, and changes to the others do not reset the backoff.
 const (
 	minPollInterval = 2 * time.Second
 	maxPollInterval = time.Minute
@@ -100,10 +103,13 @@ func laterOf(a, b time.Time) time.Time {
 	return b
 }
 
+// needsPolls reports whether a change may send no event.
+func (w *Watcher) needsPolls() bool { return w.tail.Stays() || len(w.denied) > 0 }
+
 // awaitNotices waits for watch notifications. If the next poll is due first, it polls instead, and returns a
 // Notice with zero counts for each znode that changed without a watch event.
 func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, error) {
-	if w.tail.Stays() { // servers too old for persistent watches never withhold events, so they need no polling
+	if w.needsPolls() {
 		timed, cancel := context.WithDeadline(ctx, w.polls.next)
 		err := w.tail.Wait(timed)
 		cancel()
@@ -118,25 +124,18 @@ func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, err
 		pause = 0
 	}
 	notices, seen, err := w.tail.Take(ctx, pause)
-	w.polls.recordChange()
+	if w.tail.Stays() {
+		w.polls.recordChange()
+	}
 	return notices, seen, err
 }
 
 // poll checks the znodes that are due, and schedules the next poll.
 func (w *Watcher) poll(ctx context.Context) ([]ops.Notice, error) {
-	always := make(map[string]*cacheEntry)
-	for p, n := range w.nodes {
-		if n.denied || len(w.nodes) <= smallTree {
-			always[p] = n
-		}
-	}
-	for _, p := range w.opts.Paths {
-		always[p] = cmp.Or(w.nodes[p], &cacheEntry{})
-	}
-
+	always := w.alwaysPolled()
 	paths := slices.Collect(maps.Keys(always))
 	schedule := w.polls // a copy, so that an interrupted poll does not cost znodes their turn
-	if len(w.nodes) > smallTree && !w.opts.NoRotation {
+	if w.tail.Stays() && len(w.nodes) > smallTree && !w.opts.NoRotation {
 		paths = append(paths, schedule.rotate(w.nodes)...)
 	}
 
@@ -150,4 +149,23 @@ func (w *Watcher) poll(ctx context.Context) ([]ops.Notice, error) {
 		w.polls.recordChange()
 	}
 	return silent, err
+}
+
+// alwaysPolled returns the znodes that every poll reads.
+func (w *Watcher) alwaysPolled() map[string]*cacheEntry {
+	always := make(map[string]*cacheEntry)
+	for p := range w.denied {
+		always[p] = w.nodes[p]
+	}
+	if !w.tail.Stays() {
+		return always
+	}
+
+	if len(w.nodes) <= smallTree {
+		maps.Copy(always, w.nodes)
+	}
+	for _, p := range w.opts.Paths {
+		always[p] = cmp.Or(w.nodes[p], &cacheEntry{})
+	}
+	return always
 }

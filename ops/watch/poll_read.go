@@ -74,7 +74,7 @@ func (w *Watcher) appendDescendants(paths []string, path string, visited map[str
 func (w *Watcher) dropUnchanged(ctx context.Context, paths []string) (rest []string, err error) {
 	var wide []string
 	for _, p := range paths {
-		if n := w.nodes[p]; n != nil && n.expected != nil && !n.denied {
+		if n := w.nodes[p]; n != nil && n.expected != nil && !w.denied[p] {
 			wide = append(wide, p)
 		} else {
 			rest = append(rest, p)
@@ -108,8 +108,7 @@ func (w *Watcher) changedChildren(path string, f ops.Found) (paths []string) {
 
 	listed := toSet(f.Children)
 	for _, name := range append(setDifference(listed, cached), setDifference(cached, listed)...) {
-		// A child that was cached before its unreadable parent is missing from cachedChildren.
-		if child := ops.Join(path, name); w.selection.tracks(child) && listed[name] == (w.nodes[child] == nil) {
+		if child := ops.Join(path, name); w.selection.tracks(child) {
 			paths = append(paths, child)
 		}
 	}
@@ -123,9 +122,9 @@ func (w *Watcher) differsFromCache(path string, f ops.Found) bool {
 	case errors.Is(f.Err, ops.ErrNoNode):
 		return n != nil
 	case f.Err != nil:
-		return n == nil || !n.denied
+		return !w.denied[path]
 	}
-	if n == nil || n.denied || !n.isSameZnode(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid {
+	if n == nil || w.denied[path] || !n.isSameZnode(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid {
 		return true
 	}
 

@@ -3,7 +3,7 @@ package watch
 import (
 	"bytes"
 	"cmp"
-	"errors"
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -15,36 +15,94 @@ import (
 type reconciler struct {
 	*Watcher
 
-	notices    map[string]ops.Notice  // counts of the watch events that caused the reads, by path
-	removed    map[string]*cacheEntry // znodes that this reconciler has removed from the cache
-	pending    map[string]bool        // memoized results of hasPendingCreateOrDelete
+	notices    map[string]ops.Notice   // counts of the watch events that caused the reads, by path
+	pending    map[string]bool         // memoized results of hasPendingCreateOrDelete
+	parked     map[string][]readResult // new znodes that wait for their parent to be cached, by parent
+	shortLived map[string][]string     // see collectShortLived
 	synthetic  bool
 	onlyDenied bool // emit only Denied events during the initial load; see addInitialEvents
-	events     []Event
+
+	events  []Event
+	skipped []string // znodes that may have existed during the batch, but did not enter the cache
 }
 
 func (w *Watcher) newReconciler() *reconciler {
-	return &reconciler{Watcher: w, removed: make(map[string]*cacheEntry), pending: make(map[string]bool)}
+	return &reconciler{
+		Watcher:    w,
+		pending:    make(map[string]bool),
+		parked:     make(map[string][]readResult),
+		shortLived: make(map[string][]string),
+	}
 }
 
-// compareAll compares reads with the cache. It reports deletions first, children before parents, and then
-// creations and changes, oldest first. This gives a valid event order even for a znode that was deleted and
-// recreated.
-//
-// It returns the reads that must be deferred to the next batch, because the creation or deletion of an
-// ancestor has to be reported first.
-func (r *reconciler) compareAll(reads []readResult) (deferred []readResult) {
-	reads = slices.DeleteFunc(reads, func(s readResult) bool {
-		wait := r.mustDefer(s)
-		if wait {
-			deferred = append(deferred, s)
+// processBatch reads the znodes for which w.batch has watch notifications, updates the cache, and returns an
+// event for each difference.
+func (w *Watcher) processBatch(ctx context.Context) ([]Event, error) {
+	notices := make(map[string]ops.Notice, len(w.batch))
+	for _, n := range w.batch {
+		notices[n.Path] = n
+	}
+
+	reads, err := w.readBatch(ctx, notices)
+	if err != nil {
+		return nil, err
+	}
+
+	r := w.newReconciler()
+	r.notices = notices
+	r.compareAll(reads)
+
+	if w.onSkip != nil {
+		for _, path := range r.skipped {
+			w.onSkip(path)
 		}
-		return wait
-	})
+	}
+	return r.events, nil
+}
+
+// reconcileFullRead updates the cache after a full reread. It returns the differences, preceded by a Gap event if
+// changes may have been missed.
+func (w *Watcher) reconcileFullRead(reads []readResult, seen ops.Mark) []Event {
+	r := w.newReconciler()
+	r.synthetic, r.onlyDenied = true, !w.loaded
+	if w.loaded && seen.Zxid > w.reportedUpTo.Zxid {
+		r.events = append(r.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.reportedUpTo})
+	}
+
+	there := make(map[string]bool, len(w.nodes))
+	for _, s := range reads {
+		if w.nodes[s.path] != nil && !s.isMissing() {
+			there[s.path] = true
+		}
+	}
+
+	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
+		if w.nodes[p] != nil && !there[p] {
+			r.remove(p, ops.Stat{})
+		}
+	}
+
+	r.compareAll(reads)
+	w.loaded, w.reportedUpTo = true, seen
+	return r.events
+}
+
+// compareAll compares reads, at most one for each path, with the cache. It reports deletions first, children before
+// parents, and then creations and changes, oldest first. This gives a valid event order even for a znode that was
+// deleted and recreated.
+func (r *reconciler) compareAll(reads []readResult) {
+	reads = r.deferEarlyReads(reads)
+	r.collectShortLived(reads)
 
 	for _, s := range reads {
-		if old := r.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.isSameZnode(s.Stat))) {
+		if old := r.nodes[s.path]; old != nil && old.isEndedBy(&s) {
 			r.remove(s.path, s.Stat)
+		}
+	}
+
+	for _, parent := range r.shortLivedParents() {
+		if r.nodes[parent] != nil {
+			r.emitShortLived(parent)
 		}
 	}
 
@@ -53,17 +111,57 @@ func (r *reconciler) compareAll(reads []readResult) (deferred []readResult) {
 		r.compareOne(s)
 		reads[i] = readResult{} // the cache has a copy; avoid holding the subtree in memory twice
 	}
-	return deferred
+
+	for _, parent := range r.shortLivedParents() {
+		r.emitShortLived(parent)
+	}
+
+	// An ancestor of these znodes was missing. They were deleted after their read, or else they were created after
+	// the ancestor's read, and the next batch announces them.
+	for _, children := range r.parked {
+		for _, s := range children {
+			r.skipped = append(r.skipped, s.path)
+		}
+	}
+}
+
+// eventOrder returns the zxid by which to sort the event for a new or changed znode.
+func (w *Watcher) eventOrder(s readResult) int64 {
+	if old := w.nodes[s.path]; old != nil && old.stat.Czxid == s.Stat.Czxid {
+		return s.Stat.Mzxid
+	}
+	return s.Stat.Czxid
+}
+
+// deferEarlyReads postpones the reads that mustDefer selects to the next batch, and returns the others.
+func (r *reconciler) deferEarlyReads(reads []readResult) []readResult {
+	r.deferred = nil
+	return slices.DeleteFunc(reads, func(s readResult) bool {
+		if !r.mustDefer(s) {
+			return false
+		}
+
+		n := r.notices[s.path]
+		n.Path = s.path
+		r.deferred = append(r.deferred, n)
+		r.skipped = append(r.skipped, s.path)
+		return true
+	})
 }
 
 // mustDefer reports whether s is a new znode with an ancestor whose creation or deletion has not been
 // processed yet. Any such notice is already pending, because the ancestor's events arrive before the reply
 // that shows the new znode.
+//
+// A missing znode is never deferred. Below a parent that keeps being recreated, every batch would otherwise reread
+// all earlier children.
 func (r *reconciler) mustDefer(s readResult) bool {
-	if old := r.nodes[s.path]; s.Err != nil || (old != nil && old.isSameZnode(s.Stat)) {
+	old := r.nodes[s.path]
+	isKnown := old != nil && (s.Err != nil || old.isSameZnode(s.Stat))
+	if isKnown || s.isMissing() {
 		return false
 	}
-	return s.path != "/" && !slices.Contains(r.opts.Paths, s.path) && r.hasPendingCreateOrDelete(ops.Parent(s.path))
+	return !r.isRoot(s.path) && r.hasPendingCreateOrDelete(ops.Parent(s.path))
 }
 
 // hasPendingCreateOrDelete reports whether path or a watched ancestor was created or deleted after the
@@ -75,7 +173,7 @@ func (r *reconciler) hasPendingCreateOrDelete(path string) bool {
 		return is
 	}
 	n := r.tail.Pending(path)
-	is = n.Created+n.Deleted > 0 || (path != "/" && !slices.Contains(r.opts.Paths, path) && r.hasPendingCreateOrDelete(ops.Parent(path)))
+	is = n.Created+n.Deleted > 0 || (!r.isRoot(path) && r.hasPendingCreateOrDelete(ops.Parent(path)))
 	r.pending[path] = is
 	return is
 }
@@ -112,53 +210,69 @@ func (r *reconciler) emit(e Event) {
 }
 
 // compareOne compares one read with the cache. Deleted znodes must already have been removed from the cache.
+//
+// A new znode waits for its parent, because zxids alone do not order them: the znodes of one transaction share a
+// zxid, and an unreadable znode has none.
 func (r *reconciler) compareOne(s readResult) {
 	old := r.nodes[s.path]
 	switch {
-	case errors.Is(s.Err, ops.ErrNoNode):
-		if n := r.notices[s.path]; n.Created > 0 && r.removed[s.path] == nil { // deleted before it could be read
-			r.emit(Event{Kind: Created, Path: s.path, Coalesced: true})
-			r.emit(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
-		}
+	case s.isMissing():
+		return
+	case old == nil && r.lacksParent(s.path):
+		parent := ops.Parent(s.path)
+		r.parked[parent] = append(r.parked[parent], s)
+		return
 	case s.Err != nil:
-		if old == nil {
-			old = &cacheEntry{}
-			r.addToCache(s.path, old)
-		}
-		if !old.denied {
-			old.denied = true
-			r.emit(Event{Kind: Denied, Path: s.path, Stat: old.stat, Zxid: max(r.notices[s.path].Zxid, 0)})
-		}
-	case r.isOutdated(s):
-	case old == nil:
-		r.applyCreate(s, r.eventCounts(s.path).Created > 1)
+		r.applyDenial(s)
+	case old == nil || !old.everRead:
+		r.applyCreate(s)
 	default:
 		r.applyChange(s, old)
 	}
+
+	children := r.parked[s.path]
+	delete(r.parked, s.path)
+	for _, child := range children {
+		r.compareOne(child)
+	}
 }
 
-// isOutdated reports whether s was read just before its znode was deleted, as shown by a later read of an
-// ancestor.
-func (r *reconciler) isOutdated(s readResult) bool {
-	old := r.removed[s.path]
-	return old != nil && old.isSameZnode(s.Stat) && r.nodes[ops.Parent(s.path)] == nil
+// applyDenial records that a znode is unreadable. It keeps the last known state and the children.
+func (r *reconciler) applyDenial(s readResult) {
+	if r.denied[s.path] {
+		return
+	}
+
+	n := r.ensureCached(s.path)
+	r.denied[s.path] = true
+	r.polls.recordChange() // only a poll can notice the repair
+	r.emit(Event{Kind: Denied, Path: s.path, Stat: n.stat, Zxid: max(r.notices[s.path].Zxid, 0)})
 }
 
-func (r *reconciler) applyCreate(s readResult, recreated bool) {
-	n := &cacheEntry{everRead: true, stat: s.Stat, data: bytes.Clone(s.Data), polledAversion: s.Stat.Aversion}
-	r.addToCache(s.path, n)
+// applyCreate records the first successful read of a znode.
+func (r *reconciler) applyCreate(s readResult) {
+	n := r.ensureCached(s.path)
+	n.everRead = true
+	n.stat, n.data = s.Stat, bytes.Clone(s.Data)
+	n.polledAversion = s.Stat.Aversion
 	if r.usesChildLists() {
 		n.listedChildren = toSet(s.Children)
 	}
-	missed := s.Stat.Version != 0 || recreated
+	delete(r.denied, s.path)
+
+	missed := s.Stat.Version != 0 || r.eventCounts(s.path).Created > 1
 	r.emit(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !r.synthetic})
 }
 
-// applyChange emits events for changes to a znode's data and child list.
+// applyChange emits events for changes to a znode's data and child list, and for the end of a denial.
 func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 	was, before := old.stat, old.data
-	old.stat, old.denied = s.Stat, false
-	if was.Mzxid != s.Stat.Mzxid {
+	old.stat = s.Stat
+	wasDenied := r.denied[s.path]
+	delete(r.denied, s.path)
+
+	isWritten := was.Mzxid != s.Stat.Mzxid
+	if isWritten || wasDenied {
 		old.data = bytes.Clone(s.Data)
 		r.emit(Event{
 			Kind:      Changed,
@@ -167,7 +281,7 @@ func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 			Stat:      s.Stat,
 			Data:      old.data,
 			Before:    before,
-			Coalesced: s.Stat.Version != was.Version+1,
+			Coalesced: isWritten && s.Stat.Version != was.Version+1,
 		})
 	}
 
@@ -211,24 +325,15 @@ func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 // recreated, recreated is the new Stat.
 func (r *reconciler) remove(path string, recreated ops.Stat) {
 	old := r.nodes[path]
-	if r.opts.Recursive {
-		for _, name := range slices.Sorted(maps.Keys(old.cachedChildren)) {
-			r.remove(ops.Join(path, name), ops.Stat{})
-		}
+	for _, name := range slices.Sorted(maps.Keys(old.cachedChildren)) {
+		r.remove(ops.Join(path, name), ops.Stat{})
 	}
-
-	delete(r.nodes, path)
-	if up := r.nodes[ops.Parent(path)]; up != nil && path != "/" && r.opts.Recursive {
-		delete(up.cachedChildren, ops.Base(path))
-		up.countChild(-1)
-	}
-	r.removed[path] = old
+	r.emitShortLived(path)
+	r.removeFromCache(path)
 
 	// The znode was never readable, so there is no Stat or value to report.
 	if !old.everRead {
-		if recreated == (ops.Stat{}) {
-			r.emit(Event{Kind: Deleted, Path: path})
-		}
+		r.emit(Event{Kind: Deleted, Path: path})
 		return
 	}
 

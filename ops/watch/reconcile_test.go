@@ -28,10 +28,10 @@ func TestStaleReadDoesNotAddDeletedChildBackToWatcherCache(t *testing.T) {
 	require.NoError(t, err)
 	defer w.Close()
 
-	child, err := w.read(ctx, []string{"/t/parent/child"}, false)
+	child, err := w.appendReads(ctx, nil, []string{"/t/parent/child"}, false)
 	require.NoError(t, err)
 	must.Get(c.Remove(ctx, "/t/parent", ops.RemoveOptions{Recursive: true}))(t)
-	parent, err := w.read(ctx, []string{"/t/parent"}, false)
+	parent, err := w.appendReads(ctx, nil, []string{"/t/parent"}, false)
 	require.NoError(t, err)
 
 	d := w.newReconciler()

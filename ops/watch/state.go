@@ -72,7 +72,12 @@ func (w *Watcher) restore(s *State) error {
 		if isWider && !w.caches(m.Path) {
 			continue
 		}
-		w.addToCache(m.Path, &cacheEntry{everRead: true, stat: m.Stat, data: m.Data, listedChildren: toSet(m.Names)})
+
+		w.restoreAncestors(m.Path)
+		n := w.ensureCached(m.Path)
+		n.everRead = true
+		n.stat, n.data = m.Stat, m.Data
+		n.listedChildren = toSet(m.Names)
 	}
 
 	w.queued = s.Rest
@@ -83,6 +88,14 @@ func (w *Watcher) restore(s *State) error {
 	w.loaded = true
 	w.reportedUpTo = ops.Mark{Zxid: s.Zxid, Time: s.Time}
 	return nil
+}
+
+// restoreAncestors caches the ancestors of path that a State omits, because they were never readable.
+func (w *Watcher) restoreAncestors(path string) {
+	if parent := ops.Parent(path); w.lacksParent(path) && w.caches(parent) {
+		w.restoreAncestors(parent)
+		w.ensureCached(parent)
+	}
 }
 
 // selectsSame reports whether s was saved by a Watcher with the same paths and patterns.
@@ -96,7 +109,7 @@ func (w *Watcher) selectsSame(s *State) bool {
 	return slices.Equal(saved, slices.Sorted(slices.Values(w.selection.targetTexts)))
 }
 
-// caches reports whether a Watcher with patterns keeps the znode at path in its cache.
+// caches reports whether a recursive Watcher keeps the znode at path in its cache.
 func (w *Watcher) caches(path string) bool {
 	isWatched := slices.ContainsFunc(w.opts.Paths, func(root string) bool { return zpath.Within(path, root) })
 	return isWatched && w.selection.tracks(path)

@@ -1,7 +1,6 @@
 package watch
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +24,7 @@ type WaitOptions struct {
 	Gone     bool // the znode must not exist; otherwise it must exist
 	All      []Condition
 	// Stable is how long the conditions must hold continuously. A [Gap] restarts the period, because they may
-	// not have held during the gap.
+	// not have held during the gap. The period does not end while the connection is known to be lost.
 	Stable time.Duration
 	Once   bool // check once, without waiting
 
@@ -39,6 +38,9 @@ type WaitOptions struct {
 // Wait blocks until the conditions in opts hold. If the deadline of ctx passes first, it returns an
 // [ErrNotYet] that describes an unmet condition, or [ops.ErrNoServer] if no server was ever reached. It also
 // fails if the conditions may hold only because the servers have lost znodes, as in a restore from a backup.
+//
+// Conditions on several znodes must survive the changes that arrive while the znodes are read. Wait can therefore
+// miss such a state if it lasts less than a round trip, or a few round trips if the znodes change even faster.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	values := slices.ContainsFunc(opts.All, Condition.Valued)
 	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HidePlaceholders: true, OnMessage: opts.OnMessage})
@@ -49,58 +51,129 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	return waitOn(ctx, w, opts)
 }
 
+// waiter is one call of Wait.
+type waiter struct {
+	opts    WaitOptions
+	watcher *Watcher
+	now     *waitState
+	lost    lostZnodes
+
+	missing     string    // describes the first unmet condition, if there is one
+	since       time.Time // when the conditions became true; zero while they are false
+	reconnected bool      // a Gap has restarted since
+	proof       proof
+}
+
 func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 	now, err := opts.initialState(w)
 	if err != nil {
 		return err
 	}
 
-	lost := lostZnodes{}
-	w.onDataLoss = func() { lost.addRelevant(w, opts) }
+	t := &waiter{opts: opts, watcher: w, now: now, lost: lostZnodes{}}
+	w.onDataLoss = func() { t.lost.addRelevant(w, opts) }
+	w.onSkip = t.considerSkipped
+	t.evaluate()
 
-	var since time.Time // when the conditions became true; zero while they are false
-	evaluate := func(broken bool) string {
-		missing := opts.unmetConditions(now)
-		switch {
-		case missing != "":
-			since = time.Time{}
-		case broken || since.IsZero():
-			since = time.Now()
-		}
-		return missing
-	}
-
-	for missing := evaluate(false); ; {
-		if !since.IsZero() && time.Since(since) >= opts.Stable {
-			if err := lost.check(w); err == nil || !lost.isReturning(ctx, w) {
+	for {
+		if t.hasHeld() && t.isProven() {
+			if err := t.lost.check(w); err == nil || !t.lost.isReturning(ctx, w) {
 				return err
 			}
-			since = time.Time{} // decide again after its event
+			t.since = time.Time{} // decide again after its event
 		}
-		if opts.Once {
-			return opts.unmetError(missing)
-		}
-		if opts.OnUnmet != nil {
-			opts.OnUnmet(missing)
+		if opts.Once && (!t.hasHeld() || t.proof.objection != "") {
+			return opts.unmetError(t.describeUnmet())
 		}
 
-		events, err := opts.nextEvents(ctx, w, since)
-		if err != nil {
-			return opts.timeoutError(ctx, err, missing)
+		if done, err := t.advance(ctx); done || err != nil {
+			return err
 		}
-
-		// Check every event, because a condition may be fulfilled only briefly.
-		for _, e := range events {
-			if err := opts.applyEvent(now, e); err != nil {
-				return err
-			}
-			missing = evaluate(e.Coalesced || e.Kind == Gap)
-			if missing == "" && opts.Stable == 0 && len(lost) == 0 {
-				return nil
-			}
-		}
-		lost.dropExisting(w)
 	}
+}
+
+// hasHeld reports whether the conditions have held for long enough, according to the events so far.
+func (t *waiter) hasHeld() bool { return !t.since.IsZero() && time.Since(t.since) >= t.opts.Stable }
+
+// advance processes the next events. It reports whether one of them has proved the conditions by itself.
+func (t *waiter) advance(ctx context.Context) (done bool, err error) {
+	var events []Event
+	isConfirming := t.hasHeld()
+	if isConfirming {
+		t.proof.beginBatch()
+		events, err = t.catchUp(ctx)
+	} else {
+		if t.opts.OnUnmet != nil {
+			t.opts.OnUnmet(t.missing)
+		}
+		events, err = t.opts.nextEvents(ctx, t.watcher, t.since)
+	}
+	if err != nil {
+		return false, t.opts.timeoutError(ctx, err, t.describeUnmet())
+	}
+
+	if done, err := t.applyEvents(events); done || err != nil {
+		return done, err
+	}
+	t.lost.dropExisting(t.watcher)
+
+	if isConfirming {
+		t.judgeBatch(events)
+	} else {
+		t.proof = proof{}
+	}
+	return false, nil
+}
+
+// applyEvents evaluates the conditions after each event, because they may be met or broken only briefly.
+func (t *waiter) applyEvents(events []Event) (done bool, err error) {
+	since := t.since
+	for _, e := range events {
+		if e.Coalesced || e.Kind == Gap {
+			t.since = time.Time{}
+		}
+		if e.isShortLived() && !t.opts.judgesShortLived() {
+			continue // its deletion follows
+		}
+
+		if err := t.opts.applyEvent(t.now, e); err != nil {
+			return false, err
+		}
+		t.evaluate()
+		if t.missing == "" && t.opts.needsOneState() && len(t.lost) == 0 {
+			return true, nil
+		}
+	}
+
+	if !t.since.Equal(since) {
+		t.reconnected = slices.ContainsFunc(events, func(e Event) bool { return e.Kind == Gap })
+	}
+	return false, nil
+}
+
+// evaluate checks the conditions against the known state.
+func (t *waiter) evaluate() {
+	t.missing = t.opts.unmetConditions(t.now)
+	switch {
+	case t.missing != "":
+		t.since = time.Time{}
+		t.proof.objection = t.missing
+	case t.since.IsZero():
+		t.since = time.Now()
+	}
+}
+
+// describeUnmet says why the wait has not succeeded, or returns "" if it has only lacked time.
+func (t *waiter) describeUnmet() string {
+	switch {
+	case t.missing != "":
+		return t.missing
+	case t.watcher.tail == nil:
+		return "the connection was lost before the conditions could be confirmed"
+	case t.reconnected && t.opts.Stable > 0:
+		return fmt.Sprintf("the conditions have held for less than %v since reconnecting", t.opts.Stable)
+	}
+	return t.proof.objection
 }
 
 // nextEvents waits for events. If since is not zero, it returns no later than Stable after since.
@@ -115,111 +188,6 @@ func (o WaitOptions) nextEvents(ctx context.Context, w *Watcher, since time.Time
 		return nil, nil
 	}
 	return events, err
-}
-
-// waitState is the last known state of the znodes that Wait observes.
-type waitState struct {
-	paths    map[string]*Znode // nil if the znode does not exist
-	patterns []*patternState
-}
-
-func (o WaitOptions) initialState(w *Watcher) (*waitState, error) {
-	now := &waitState{paths: make(map[string]*Znode)}
-	for _, p := range o.Paths {
-		now.paths[p] = nil
-	}
-	for _, text := range o.Patterns {
-		now.patterns = append(now.patterns, newPatternState(text))
-	}
-
-	for path := range w.Denied() {
-		if w.selection.includes(Event{Kind: Denied, Path: path}) { // it may hide a match
-			return nil, &ops.Error{Op: "wait", Path: path, Err: ops.ErrNoAuth}
-		}
-	}
-
-	for z := range w.All() {
-		o.update(now, z.Path, &z)
-	}
-	return now, nil
-}
-
-func (o WaitOptions) update(now *waitState, path string, z *Znode) {
-	if _, wanted := now.paths[path]; wanted {
-		now.paths[path] = z
-	}
-	for _, p := range now.patterns {
-		p.update(path, z, o.All)
-	}
-}
-
-// applyEvent updates the known state of the znodes with an event.
-func (o WaitOptions) applyEvent(now *waitState, e Event) error {
-	switch e.Kind {
-	case Gap:
-	case Denied:
-		return &ops.Error{Op: "wait", Path: e.Path, Err: ops.ErrNoAuth}
-	case Deleted:
-		o.update(now, e.Path, nil)
-	default:
-		o.update(now, e.Path, &Znode{e.Path, e.Stat, e.Data})
-	}
-	return nil
-}
-
-// unmetConditions describes the first unmet condition, or returns "" if all hold.
-func (o WaitOptions) unmetConditions(now *waitState) string {
-	for _, p := range now.patterns {
-		if missing := p.describeUnmet(o.Gone); missing != "" {
-			return missing
-		}
-	}
-
-	for _, p := range o.Paths {
-		z := now.paths[p]
-		switch {
-		case o.Gone && z != nil:
-			return p + " still exists"
-		case o.Gone:
-			continue
-		case z == nil:
-			return p + " does not exist"
-		}
-		for _, c := range o.All {
-			if !c.holds(*z, "") {
-				return c.describeFailure(*z)
-			}
-		}
-	}
-	return ""
-}
-
-// describeFailure says that z does not satisfy the condition. If a final newline is the only cause, it says that too,
-// because the newline is invisible on a terminal.
-func (c Condition) describeFailure(z Znode) string {
-	text := fmt.Sprintf("%s does not satisfy '%s'", z.Path, c)
-	if !c.Valued() {
-		return text
-	}
-
-	trimmed := z
-	trimmed.Data = trimFinalNewline(z.Data)
-	switch {
-	case len(trimmed.Data) < len(z.Data) && c.holds(trimmed, ""):
-		return text + ": the value has an extra final newline"
-	case c.op == "=" && bytes.Equal(trimFinalNewline([]byte(c.operand)), z.Data):
-		return text + ": the value lacks the final newline"
-	}
-	return text
-}
-
-// trimFinalNewline removes one LF or CRLF from the end of data.
-func trimFinalNewline(data []byte) []byte {
-	line, found := bytes.CutSuffix(data, []byte("\n"))
-	if !found {
-		return data
-	}
-	return bytes.TrimSuffix(line, []byte("\r"))
 }
 
 func (o WaitOptions) timeoutError(ctx context.Context, err error, missing string) error {

@@ -62,6 +62,9 @@ type Options struct {
 	// [ops.ErrMissed]. It is also called after either function was interrupted. The Watcher then reads again, because
 	// it may have found only part of a restore.
 	AwaitRestore func(ctx context.Context, c *ops.Conn)
+	// EarlierPzxid, if set, is a Pzxid that an earlier process has seen at the only path on the same servers. It lets
+	// Open detect a data loss, and call AwaitRestore.
+	EarlierPzxid int64
 	// OnList, if set, is called whenever a watch that is not recursive has listed the children of one of Paths. It
 	// lets the caller read a few of them on the Watcher's session. An error is handled like one from OnEmpty.
 	OnList func(ctx context.Context, c *ops.Conn, parent ops.Stat, children []string) error
@@ -80,23 +83,25 @@ type Watcher struct {
 	conn          *ops.Conn // the current session
 	tail          *ops.Tail // delivers watch notifications; nil if the watch must be set again
 	nodes         map[string]*cacheEntry
-	reportedUpTo  ops.Mark     // every change up to here has been reported, or is covered by a Gap event
-	readUpTo      int64        // nodes may reflect changes up to this zxid, which can be after reportedUpTo
-	loaded        bool         // nodes has been loaded and reflects reportedUpTo
-	batch         []ops.Notice // taken from tail but not yet processed
-	batchUpTo     ops.Mark     // becomes reportedUpTo once batch is processed
-	deferred      []ops.Notice // postponed to the next batch; see compareAll
-	queued        []Event      // returned by the next call to Next
-	initialPaths  []string     // the znodes that Options.Initial has yet to report, oldest first
-	opened        bool         // Open has returned
+	denied        map[string]bool // the cached znodes whose last read was denied
+	reportedUpTo  ops.Mark        // every change up to here has been reported, or is covered by a Gap event
+	readUpTo      int64           // nodes may reflect changes up to this zxid, which can be after reportedUpTo
+	loaded        bool            // nodes has been loaded and reflects reportedUpTo
+	batch         []ops.Notice    // taken from tail but not yet processed
+	batchUpTo     ops.Mark        // becomes reportedUpTo once batch is processed
+	deferred      []ops.Notice    // postponed to the next batch; see mustDefer
+	queued        []Event         // returned by the next call to Next
+	initialPaths  []string        // the znodes that Options.Initial has yet to report, oldest first
+	opened        bool            // Open has returned
 	selection     selection
 	debounce      debouncer
 	limits        Limits // set by Follow
 	polls         pollSchedule
 	calledOnEmpty bool
-	dataLost      bool   // the servers have lost data since the last full read
-	awaitsRestore bool   // Options.AwaitRestore is due
-	onDataLoss    func() // if set, called while the cache still has the state from before the loss
+	dataLost      bool              // the servers have lost data since the last full read
+	awaitsRestore bool              // Options.AwaitRestore is due
+	onDataLoss    func()            // if set, called while the cache still has the state from before the loss
+	onSkip        func(path string) // if set, called for a znode that may have existed during a batch, but was not cached
 
 	closeTail context.CancelFunc
 }
@@ -109,7 +114,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 		return nil, err
 	}
 
-	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*cacheEntry)}
+	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*cacheEntry), denied: make(map[string]bool)}
 	w.sessions.Dial = w.dialUpToDate
 	w.sessions.OnChange = w.sessionChanged
 	w.sessions.HoldsNothing = true

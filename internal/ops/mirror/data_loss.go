@@ -44,6 +44,15 @@ type Retainer struct {
 func (r Retainer) AddTo(opts *watch.Options) {
 	opts.OnEmpty = r.OnEmpty
 	opts.AwaitRestore = r.awaitRestore
+	if r.OtherSource {
+		return
+	}
+
+	// A mirror that starts during an import finds a subtree that is neither empty nor complete.
+	if written := manifestOf(r.Top, r.Dir); written != nil {
+		_ = written.root.Close() // nothing was written
+		opts.EarlierPzxid = written.pzxid()
+	}
 }
 
 // OnEmpty is a function for [watch.Options.OnEmpty]. After a data loss, it waits until Top has a value or a

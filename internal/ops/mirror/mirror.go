@@ -216,6 +216,15 @@ func (m *Mirror) markFinished() error {
 
 // Apply updates the directory for events returned by the mirror's Watcher.
 func (m *Mirror) Apply(events []watch.Event) error {
+	// The watcher has no events for the znodes that were deleted below a directory while it could not be listed.
+	denialEnded, hadDirectory := m.endedDenials()
+	if hadDirectory {
+		if err := m.syncAll(); err != nil {
+			_ = m.markUnfinished() // best effort; this can also fail on a full disk
+			return err
+		}
+	}
+
 	for _, e := range events {
 		if e.Kind == watch.Gap {
 			continue
@@ -235,14 +244,14 @@ func (m *Mirror) Apply(events []watch.Event) error {
 
 		for _, znode := range steps {
 			if err := m.update(znode); err != nil {
-				_ = m.markUnfinished() // best effort; this can also fail on a full disk
+				_ = m.markUnfinished() // best effort, as above
 				return err
 			}
 		}
 	}
 
-	if slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Deleted }) {
-		if err := m.retryCollisions(); err != nil {
+	if denialEnded || slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Deleted }) {
+		if err := m.retryBlocked(); err != nil {
 			return err
 		}
 	}
@@ -254,17 +263,34 @@ func (m *Mirror) Apply(events []watch.Event) error {
 	return m.recordMissing()
 }
 
-// retryCollisions retries the znodes whose file name collided with another znode's.
-func (m *Mirror) retryCollisions() error {
-	var shared []string
+// endedDenials reports whether a znode that was unreadable is now readable or gone, and whether such a znode has a
+// directory.
+func (m *Mirror) endedDenials() (ended, hasDirectory bool) {
+	for name, p := range m.problems {
+		if !errors.Is(p.Err, ops.ErrNoAuth) || m.watcher.IsDenied(p.Znode) {
+			continue
+		}
+
+		ended = true
+		if info, err := m.files.Lstat(name); err == nil && info.IsDir() {
+			return true, true
+		}
+	}
+	return ended, false
+}
+
+// retryBlocked retries the znodes that another znode's file has blocked. That file has the same name, or belongs to an
+// unreadable ancestor that had no children before.
+func (m *Mirror) retryBlocked() error {
+	var blocked []string
 	for _, p := range m.problems {
-		if errors.Is(p.Err, folder.ErrSameFile) {
-			shared = append(shared, p.Znode)
+		if errors.Is(p.Err, folder.ErrSameFile) || errors.Is(p.Err, syscall.ENOTDIR) {
+			blocked = append(blocked, p.Znode)
 		}
 	}
 
-	slices.Sort(shared) // parents first
-	for _, znode := range shared {
+	slices.Sort(blocked) // parents first
+	for _, znode := range blocked {
 		if err := m.update(znode); err != nil {
 			return err
 		}
