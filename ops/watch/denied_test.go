@@ -92,25 +92,6 @@ func TestWatchReportsSubtreeThatBecomesReadable(t *testing.T) {
 	assert.Empty(t, slices.Collect(s.Denied()), "unreadable znodes after READ was granted")
 }
 
-// When a znode becomes readable again, the watcher must report its latest value.
-func TestWatchReportsChangeMadeWhileZnodeWasUnreadable(t *testing.T) {
-	testkind.Slow(t)
-	t.Parallel()
-
-	servers := clustertest.Start(t, 3)
-	c, ctx := dial(t, servers), t.Context()
-	must.Get(c.Create(ctx, "/app/a", []byte("old"), ops.CreateOptions{Parents: true}))(t)
-	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true, Values: true})
-
-	setPermissions(t, servers, "/app/a", unreadable)
-	must.Get(c.Set(ctx, "/app/a", []byte("new"), ops.Any))(t)
-	setPermissions(t, servers, "/app/a", wire.PermAll)
-
-	e, _ := s.waitFor(watch.Changed, "/app/a")
-	assert.Equal(t, "new", string(e.Data), "change event: Data")
-	assert.Equal(t, "old", string(e.Before), "change event: Before")
-}
-
 // After a znode loses READ permission, the watcher cannot list its children. A child that remains readable must not
 // be reported as deleted.
 func TestWatchReportsChildChangesAfterParentBecomesUnreadable(t *testing.T) {

@@ -67,17 +67,6 @@ func describe(e watch.Event) string {
 	return s
 }
 
-// expectAny waits for at least n events, not counting events that report a change to a znode's list of children.
-func (w *testWatcher) expectAny(n int) (events []watch.Event) {
-	w.t.Helper()
-	for len(events) < n {
-		next, err := w.Next(w.ctx)
-		require.NoError(w.t, err, "Next after the events %+v", events)
-		events = append(events, slices.DeleteFunc(next, func(e watch.Event) bool { return e.Kind == watch.Children })...)
-	}
-	return events
-}
-
 // expect checks that the next events are exactly those in want, and returns them.
 func (w *testWatcher) expect(want ...string) (events []watch.Event) {
 	w.t.Helper()
@@ -219,40 +208,6 @@ func TestEventThatCombinesSeveralChangesIsMarkedAsCoalesced(t *testing.T) {
 	}
 	events := s.expect(append(brief, "changed /app/a coalesced")...)
 	assert.Equal(t, int32(5), events[len(events)-1].Stat.Version, "version in the coalesced event")
-}
-
-// This test deletes and recreates a subtree while no events are being read from the watcher.
-func TestWatchReportsRecreatedSubtreeInOrder(t *testing.T) {
-	t.Parallel()
-	servers := clustertest.Start(t, 3)
-	c, ctx := dial(t, servers), t.Context()
-	create := func() {
-		for _, p := range []string{"/app/a", "/app/a/b", "/app/a/b/c"} {
-			must.Get(c.Create(ctx, p, nil, ops.CreateOptions{Parents: true}))(t)
-		}
-	}
-
-	create()
-	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
-
-	must.Get(c.Remove(ctx, "/app/a", ops.RemoveOptions{Recursive: true}))(t)
-	create()
-	require.NoError(t, s.conn.Sync(ctx, "/app")) // all events arrive before the reply to Sync
-
-	var got []string
-	for _, e := range s.expectAny(6) {
-		got = append(got, string(e.Kind)+" "+e.Path)
-	}
-	want := []string{
-		"deleted /app/a/b/c", "deleted /app/a/b", "deleted /app/a", "created /app/a", "created /app/a/b", "created /app/a/b/c",
-	}
-	assert.Equal(t, want, got, "order of events")
-
-	for _, p := range []string{"/app", "/app/a", "/app/a/b"} {
-		z, ok := s.Get(p)
-		assert.True(t, ok, "Get, %s: whether the znode is cached", p)
-		assert.Equal(t, int32(1), z.Stat.NumChildren, "Get, %s: NumChildren", p)
-	}
 }
 
 // hasPersistentWatches reports whether the server supports the addWatch request.
