@@ -99,6 +99,7 @@ jobs:
         include:
           - { cache: tests, targets: nightly tiers }
           - { cache: tests, targets: nightly scripts }
+          - { cache: tests, targets: nightly watches }
           - { cache: keeper, targets: nightly keeper }
           - { cache: apache, targets: nightly apache }
           - { cache: apache, targets: nightly apache-older }

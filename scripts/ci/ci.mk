@@ -54,6 +54,11 @@ fixtures: ## build the plugins for pytest and JUnit, and use them and docs/guide
 histories: ## check linearizability under faults for a minute
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-60} HISTORY_KILLS=$${HISTORY_KILLS:-30} $(gotest) -count=1 -v ./scripts/histories
 
+# The parentheses keep a|b within the subtest's name.
+watch-histories: ## run new histories of watches, mirrors and waits on every kind of server: WATCH_HISTORIES (5000), WATCH_SEED; run=PATTERN selects servers; needs 'make tools'
+	ZOOCTL_TEST_WATCH_HISTORIES=required ZOOCTL_TEST_CLICKHOUSE=required WATCH_HISTORIES=$${WATCH_HISTORIES:-5000} WATCH_SEED=$${WATCH_SEED:-$$(date +%s)} \
+		$(gotest) -count=1 -v -timeout 1h -run 'TestFollowersPassRandomHistories/($(value run))' ./ops/watch/internal/historytest
+
 soak-recipes: ## run the recipes in the simulator: SIM_SEEDS (5000) of each scenario, beginning with SIM_SEED
 	SIM_SEEDS=$${SIM_SEEDS:-5000} SIM_SEED=$${SIM_SEED:-$$(date +%s)} go test -count=1 -timeout 0 -v ./recipes/internal/simtest
 

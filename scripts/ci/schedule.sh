@@ -15,6 +15,7 @@ cd "$(dirname "$0")/../.." || exit
 nightly_groups='
 tiers        test-timed test-old-ensemble test test-slow
 scripts      test-shell test-inputs histories
+watches      watch-histories
 keeper       test-clickhouse
 apache       apache-3.10
 apache-older apache-3.8 apache-3.9
