@@ -34,10 +34,10 @@ func (r *run) shortLivedZnodeMayBeOutOfOrder(e watch.Event) bool {
 func (r *run) mergeMayDropEarlierDeletions() bool { return r.history.debounce == "settle" }
 
 // mayVanishBelowUnreadableZnode excuses a live znode that is reported as deleted, and later as created. The watcher
-// cannot list an unreadable ancestor that was recreated, or that a full read finds.
+// cannot list an unreadable ancestor that was recreated.
 func (r *run) mayVanishBelowUnreadableZnode(e watch.Event) bool {
 	for hidden := range r.everHidden {
-		if zpath.Within(e.Path, hidden) && (r.deletions[hidden] > 0 || e.Synthetic) {
+		if zpath.Within(e.Path, hidden) && r.deletions[hidden] > 0 {
 			return true
 		}
 	}

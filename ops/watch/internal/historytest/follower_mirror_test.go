@@ -1,6 +1,7 @@
 package historytest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -91,7 +92,7 @@ func (f *mirrorFollower) copyTree(ctx context.Context, p *process) error {
 		p.observe(func() { f.traceEvents(events) })
 
 		if f.shouldCrash.Swap(false) {
-			return m.Apply(events[:(len(events)+1)/2])
+			return cmp.Or(m.Apply(events[:(len(events)+1)/2]), errCrashed)
 		}
 		if err := m.Apply(events); err != nil {
 			return err

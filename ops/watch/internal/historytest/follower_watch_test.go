@@ -137,6 +137,8 @@ func (f *watchFollower) checkOwnHistory(e watch.Event) {
 		f.failf("versions never go backwards", "%s", e.Path)
 	case e.Stat.Version == old.Stat.Version && !f.everHidden[e.Path]: // a znode that is readable again is reported as changed
 		f.failf("no change is reported twice", "%s", e.Path)
+	case old.Kind != watch.Children && !bytes.Equal(e.Before, old.Data):
+		f.failf("a change has the last reported value as the old one", "%s has %q, want %q", e.Path, e.Before, old.Data)
 	}
 }
 

@@ -3,6 +3,7 @@ package historytest
 import (
 	"fmt"
 	"os"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -23,6 +24,10 @@ func TestMain(m *testing.M) {
 	epoch := time.Date(1999, time.December, 31, 0, 0, 0, 0, time.UTC) // a day before simulated time starts
 	session.SimulatedDial = dialSimulated
 	session.SimulatedNow = func() time.Duration { return time.Since(epoch) }
+
+	// Each session briefly allocates 1.5 MB, so collections would otherwise take a third of the CPU time.
+	debug.SetGCPercent(600)
+
 	os.Exit(m.Run())
 }
 

@@ -15,6 +15,9 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
+// errCrashed is the error of a follower that imitates a crash.
+var errCrashed = errors.New("the process has crashed")
+
 // process is one run of a follower, from its start to its exit.
 type process struct {
 	run       *run
@@ -25,6 +28,7 @@ type process struct {
 	isReady         bool // the follower has finished its first read
 	isStopping      bool
 	hasExited       bool
+	hasSucceeded    bool
 	wasDisconnected bool
 
 	mu           sync.Mutex
@@ -86,7 +90,9 @@ func (p *process) exited(err error) {
 
 	isConnectionError := ops.Transient(err) || errors.Is(err, ops.ErrNoServer) || errors.Is(err, ops.ErrSessionExpired)
 	switch {
-	case err == nil, p.isStopping:
+	case p.isStopping, errors.Is(err, errCrashed):
+	case err == nil:
+		p.hasSucceeded = true
 	case errors.Is(err, ops.ErrNoAuth) && p.hasSeen(tree.hasHidden):
 	case isConnectionError && p.wasDisconnected && !p.isReady:
 	default:

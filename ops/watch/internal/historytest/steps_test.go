@@ -122,12 +122,14 @@ func (r *run) startAndServe(requests int) {
 	r.serve(requests)
 }
 
-// catchUp serves the follower until it is idle, and compares it with the model. If the follower exits, catchUp starts
-// it once more, so that the comparison concerns a process that has seen the current tree.
+// catchUp serves the follower until it is idle, and compares it with the model. Unless the follower is still running
+// or has finished its work on the current tree, catchUp first starts it again.
 func (r *run) catchUp() {
 	r.network.isDown.Store(false)
 	r.serve(math.MaxInt)
-	if !r.isRunning() {
+
+	hasFinished := r.process != nil && r.process.hasSucceeded && r.process.startedAt == r.now()
+	if !r.isRunning() && !hasFinished {
 		r.startAndServe(math.MaxInt)
 	}
 
