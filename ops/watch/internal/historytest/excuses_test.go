@@ -53,3 +53,7 @@ func (r *run) mayVanishBelowRecreatedParent(e watch.Event) bool {
 // fullReadMayKeepOldChildCount excuses the number of children in an event of a pattern. If a child is deleted during
 // a full read, the watcher never knows the child, and has no change to report.
 func (r *run) fullReadMayKeepOldChildCount(e watch.Event) bool { return e.Synthetic && r.hasRaced }
+
+// mayMissEndOfRestore excuses a mirror that waits for the full time although the restore is complete. It cannot count
+// the znodes once it has lost its session. That is only slow, and it keeps its files meanwhile.
+func (r *run) mayMissEndOfRestore() bool { return r.wasCutAfterLoss }

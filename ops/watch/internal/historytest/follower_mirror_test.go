@@ -175,7 +175,7 @@ func (f *mirrorFollower) awaitRecovery() bool {
 	}
 
 	patience := 2 * time.Second
-	if !hadExactCopy || !f.isRestored(f.tree) {
+	if !hadExactCopy || !f.isRestored(f.tree) || f.mayMissEndOfRestore() {
 		patience += restoreTime
 	}
 	f.sleep(patience)

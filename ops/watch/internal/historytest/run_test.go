@@ -32,9 +32,10 @@ type run struct {
 	process  *process // the latest one, or nil
 	failure  *failure
 
-	isReading bool // the follower may be in the middle of a read
-	hasRaced  bool // the tree has changed during a read
-	needsPoll bool // a znode has been unreadable, and the follower has not had time to poll since
+	isReading       bool // the follower may be in the middle of a read
+	hasRaced        bool // the tree has changed during a read
+	wasCutAfterLoss bool // the follower has lost a connection to the spare server
+	needsPoll       bool // a znode has been unreadable, and the follower has not had time to poll since
 }
 
 // execute runs a history, and returns nil if the follower has kept all rules.

@@ -101,6 +101,7 @@ func (r *run) disconnect(how func()) {
 	if r.isRunning() {
 		r.process.wasDisconnected = true
 	}
+	r.wasCutAfterLoss = r.hasLostData()
 	how()
 }
 
