@@ -2,7 +2,6 @@ package historytest
 
 import (
 	"github.com/zooctl/zooctl/internal/zk/zpath"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
@@ -12,10 +11,6 @@ import (
 // mayHaveMissedUnreadableZnodes postpones a comparison. Changes to an unreadable znode send no event, and neither does
 // the repair of its ACL, so a follower learns of them only by polling.
 func (r *run) mayHaveMissedUnreadableZnodes() bool { return r.needsPoll }
-
-// ancestorEventMayBeWithheld excuses the order of a znode's events and those of its relatives. The servers withhold the
-// events of an unreadable znode, but send those of its readable descendants.
-func (r *run) ancestorEventMayBeWithheld(e watch.Event) bool { return r.wasHidden(e.Path) }
 
 // matchMayBeWithheld excuses a wait that succeeds wrongly. The servers withhold the events of an unreadable match, so
 // the wait cannot know it.
@@ -44,10 +39,19 @@ func (r *run) mayVanishBelowUnreadableZnode(e watch.Event) bool {
 	return false
 }
 
-// mayVanishBelowRecreatedParent excuses the same with one-time watches. If a write has used up the parent's watch, and
-// the parent is recreated during a read, the watcher finds the new children before it notices the new parent.
+// mayVanishBelowRecreatedParent excuses the same with one-time watches. If a write has used up a znode's watch, and
+// the znode is recreated during a read, the watcher finds the new subtree before it notices the recreation.
 func (r *run) mayVanishBelowRecreatedParent(e watch.Event) bool {
-	return r.bench.hasOneTimeWatches && r.hasRaced && r.deletions[ops.Parent(e.Path)] > 0
+	if !r.bench.hasOneTimeWatches || !r.hasRaced {
+		return false
+	}
+
+	for deleted := range r.deletions {
+		if zpath.IsDescendant(e.Path, deleted) {
+			return true
+		}
+	}
+	return false
 }
 
 // fullReadMayKeepOldChildCount excuses the number of children in an event of a pattern. If a child is deleted during

@@ -30,6 +30,7 @@ type watchFollower struct {
 	showCache chan struct{} // makes the process report its cache
 
 	latest            map[string]watch.Event // for each znode that exists according to the events
+	denied            map[string]bool        // the znodes that were reported as unreadable, until their deletion
 	reportedDeletions map[string]int
 	cache             map[string]watch.Znode
 }
@@ -41,6 +42,7 @@ func watchOf(spec watchSpec) func(*run) follower {
 			watchSpec:         spec,
 			showCache:         make(chan struct{}, 1),
 			latest:            map[string]watch.Event{},
+			denied:            map[string]bool{},
 			reportedDeletions: map[string]int{},
 		}
 	}
@@ -103,11 +105,16 @@ func (f *watchFollower) selects(znode string) bool {
 func (f *watchFollower) replay(events []watch.Event) {
 	f.traceEvents(events)
 	for _, e := range events {
-		if e.Kind == watch.Gap || e.Kind == watch.Denied {
+		if e.Kind == watch.Gap {
 			continue
 		}
 
 		e.Path = f.modelPath(e.Path)
+		if e.Kind == watch.Denied {
+			f.recordDenial(e.Path)
+			continue
+		}
+
 		f.checkOwnHistory(e)
 		if f.recursive {
 			f.checkRelatives(e)
@@ -115,10 +122,18 @@ func (f *watchFollower) replay(events []watch.Event) {
 
 		if e.Kind == watch.Deleted {
 			delete(f.latest, e.Path)
+			delete(f.denied, e.Path)
 			f.countDeletion(e)
 		} else {
 			f.latest[e.Path] = e
 		}
+	}
+}
+
+func (f *watchFollower) recordDenial(znode string) {
+	f.denied[znode] = true
+	if !f.everHidden[znode] {
+		f.failf("only unreadable znodes are reported as denied", "%s", znode)
 	}
 }
 
@@ -144,12 +159,13 @@ func (f *watchFollower) checkOwnHistory(e watch.Event) {
 
 // checkRelatives checks e against the events of its znode's parent and children.
 func (f *watchFollower) checkRelatives(e watch.Event) {
-	if f.ancestorEventMayBeWithheld(e) || f.shortLivedZnodeMayBeOutOfOrder(e) {
+	if f.shortLivedZnodeMayBeOutOfOrder(e) {
 		return
 	}
 
 	parent := ops.Parent(e.Path)
-	if _, knowsParent := f.latest[parent]; e.Kind == watch.Created && !knowsParent && f.selects(parent) {
+	_, knowsParent := f.latest[parent]
+	if e.Kind == watch.Created && f.selects(parent) && !knowsParent && !f.denied[parent] {
 		f.failf("a creation follows the parent's", "%s", e.Path)
 	}
 

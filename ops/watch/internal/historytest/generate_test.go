@@ -23,12 +23,12 @@ var basics = feature{
 // extras are each enabled in only a third of the histories (swarm testing), because they can hide each other's
 // faults. For example, a reconnect repairs most of a cache.
 var extras = []feature{
-	{moves: []string{"serve", "serve", "clash", "clash"}},
+	{moves: []string{"serve", "serve", "clash", "clash", "relay"}},
 	{moves: []string{"cut", "expire"}},
 	{moves: []string{"down", "sleep"}},
 	{moves: []string{"stop", "crash"}},
 	{moves: []string{"end-owner"}, verbs: []string{"ephemeral", "ephemeral"}},
-	{moves: []string{"hide", "reveal", "sleep"}, verbs: []string{"hidden"}},
+	{moves: []string{"hide", "reveal", "sleep", "lockout"}, verbs: []string{"hidden"}},
 	{moves: []string{"foreign"}},
 	{moves: []string{"disaster"}},
 }
@@ -82,6 +82,10 @@ func (g *generator) add(move string) {
 		g.write(edits...)
 	case "clash":
 		g.addClash()
+	case "relay":
+		g.addRelay()
+	case "lockout":
+		g.addLockout()
 	case "disaster":
 		g.addDisaster()
 	case "serve":
@@ -115,23 +119,75 @@ func (g *generator) addClash() {
 	g.add("catch-up")
 }
 
-// addDisaster loses the data, and restores it in two parts.
-func (g *generator) addDisaster() {
-	maybe := func(moves ...string) {
+// addRelay passes the value 1, or the existence, from one znode to its sibling and back, while the follower reads.
+// The two never have it together, and never both lack it.
+func (g *generator) addRelay() {
+	below := g.pick("", "", "/a")
+	give := func(name string) edit { return edit{"put", root + name + below, "1"} }
+	take := func(name string) edit { return edit{"put", root + name + below, "0"} }
+	if g.IntN(3) == 0 {
+		take = func(name string) edit { return edit{verb: "rm", path: root + name} }
+	}
+
+	from, to := "/a", "/b"
+	for range 2 + g.IntN(2) {
 		if g.IntN(2) == 0 {
-			g.add(g.pick(moves...))
+			g.write(take(from), give(to))
+		} else {
+			g.write(give(to), take(from))
 		}
+		g.add(g.pick("serve", "serve", "catch-up"))
+		from, to = to, from
+	}
+}
+
+// addLockout changes a subtree while its top is unreadable.
+func (g *generator) addLockout() {
+	top := g.path()
+	inside := func() edit {
+		if g.IntN(4) == 0 || recipelayout.IsPlaceholder(top) {
+			return g.edit(top)
+		}
+		return g.edit(top + g.pick("/a", "/b", "/a/a"))
+	}
+
+	g.write(edit{"hidden", top, "0"})
+	g.steps = append(g.steps, step{action: "hide", path: top})
+	for range 1 + g.IntN(2) {
+		g.maybe("sleep", "cut", "stop")
+		g.write(inside())
+		g.maybe("catch-up")
+	}
+
+	if g.IntN(3) == 0 {
+		g.write(edit{verb: "rm", path: top})
+	} else {
+		g.steps = append(g.steps, step{action: "reveal", path: top})
+	}
+}
+
+// addDisaster loses the data, and restores it in two parts. A history has only one data loss.
+func (g *generator) addDisaster() {
+	if slices.ContainsFunc(g.steps, func(s step) bool { return s.action == "lose" }) {
+		return
 	}
 
 	g.add(g.pick("catch-up", "catch-up", "catch-up", "serve"))
-	maybe("stop")
+	g.maybe("stop")
 	g.add("lose")
-	maybe("catch-up", "serve")
+	g.maybe("catch-up", "serve")
 	g.write(edit{verb: "restore", path: g.path()})
-	maybe("stop", "cut", "serve")
+	g.maybe("stop", "cut", "serve")
 	g.add("catch-up")
 	if g.IntN(3) > 0 {
 		g.write(edit{verb: "restore", path: root})
+	}
+}
+
+// maybe adds one of the moves, or nothing.
+func (g *generator) maybe(moves ...string) {
+	if g.IntN(2) == 0 {
+		g.add(g.pick(moves...))
 	}
 }
 

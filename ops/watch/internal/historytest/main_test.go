@@ -82,8 +82,9 @@ func onEach(t *testing.T, specs []benchSpec, test func(*testing.T, *bench)) {
 	}
 }
 
-// search runs WATCH_HISTORIES seeds, beginning with WATCH_SEED. It shrinks the histories that fail, and gives up after
-// WATCH_FAILURES of them. If WATCH_HISTORY is set, it runs and traces only that history.
+// search runs the histories of WATCH_HISTORIES seeds, beginning with WATCH_SEED. It shrinks those that fail, and gives
+// up after WATCH_FAILURES of them. WATCH_FOLLOWER selects the followers whose names begin with it. If WATCH_HISTORY is
+// set, search runs and traces only that history.
 func search(t *testing.T, b *bench) {
 	if text := os.Getenv("WATCH_HISTORY"); text != "" {
 		h := must.Get(parseHistory(text))(t)
@@ -97,9 +98,14 @@ func search(t *testing.T, b *bench) {
 	end := first + testzk.EnvInt(t, "WATCH_HISTORIES", fixedSeeds)
 	failuresLeft := testzk.EnvInt(t, "WATCH_FAILURES", 1)
 
-	seed := first
-	for ; seed < end && failuresLeft > 0; seed++ {
+	ran := 0
+	for seed := first; seed < end && failuresLeft > 0; seed++ {
 		h := generate(seed)
+		if !strings.HasPrefix(h.follower, os.Getenv("WATCH_FOLLOWER")) {
+			continue
+		}
+
+		ran++
 		f := b.execute(t, h, false)
 		if f == nil {
 			continue
@@ -116,7 +122,7 @@ func search(t *testing.T, b *bench) {
 		t.Errorf("seed %d: %s", seed, b.describe(h, f))
 		failuresLeft--
 	}
-	t.Logf("ran %d histories, beginning with seed %d", seed-first, first)
+	t.Logf("ran %d histories, beginning with seed %d", ran, first)
 }
 
 // describe explains a failure, and gives the command that repeats it.

@@ -100,16 +100,6 @@ func (m *model) now() int { return len(m.states) - 1 }
 
 func (m *model) hasLostData() bool { return m.lossAt > 0 }
 
-// wasHidden reports whether path or one of its ancestors has ever been unreadable.
-func (m *model) wasHidden(path string) bool {
-	for hidden := range m.everHidden {
-		if zpath.Within(path, hidden) {
-			return true
-		}
-	}
-	return false
-}
-
 func (m *model) apply(e edit) {
 	switch e.verb {
 	case "rm":
