@@ -26,7 +26,7 @@ type waitFollower struct {
 	*run
 	waitSpec
 
-	idleProcess *process // the last process that check has found waiting
+	idleProcess *process // the last process that has caught up before a data loss
 	idleAt      int      // the state that idleProcess knew then
 }
 
@@ -107,8 +107,9 @@ func (f *waitFollower) checkSuccess(p *process) {
 }
 
 func (f *waitFollower) checkRefusal(p *process) {
-	hasFailed := p.hasSeen(func(t tree) bool { return !f.holdsIn(t) })
-	if !f.once || (!hasFailed && len(p.states()) == 1) {
+	// A check during changes may be unable to confirm the condition.
+	hasStayedMet := len(p.states()) == 1 && f.holdsIn(f.tree)
+	if !f.once || hasStayedMet {
 		f.failf("wait gives up only if it may not block and its condition is unmet", "%q", f.targets)
 	}
 }
@@ -120,17 +121,19 @@ func (f *waitFollower) checkDataLoss(p *process) {
 }
 
 func (f *waitFollower) check() {
-	if f.isRunning() && f.stable > 0 && f.holdsIn(f.tree) {
-		f.sleep(f.stable)
-	}
-	if !f.isRunning() {
-		return
-	}
-
-	if f.holdsIn(f.tree) {
-		f.failf("wait returns if its condition holds", "%q", f.targets)
-	}
 	if !f.hasLostData() {
 		f.idleProcess, f.idleAt = f.process, f.now()
+	}
+
+	// Until the history ends, its steps decide what happens during the stable period.
+	if f.stable > 0 {
+		if !f.isEnding {
+			return
+		}
+		f.sleep(f.stable)
+	}
+
+	if f.isRunning() && f.holdsIn(f.tree) {
+		f.failf("wait returns if its condition holds", "%q", f.targets)
 	}
 }

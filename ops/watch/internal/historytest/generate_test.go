@@ -25,7 +25,7 @@ var basics = feature{
 var extras = []feature{
 	{moves: []string{"serve", "serve", "clash", "clash", "relay"}},
 	{moves: []string{"cut", "expire"}},
-	{moves: []string{"down", "sleep"}},
+	{moves: []string{"down", "sleep", "outage"}},
 	{moves: []string{"stop", "crash"}},
 	{moves: []string{"end-owner"}, verbs: []string{"ephemeral", "ephemeral"}},
 	{moves: []string{"hide", "reveal", "sleep", "lockout"}, verbs: []string{"hidden"}},
@@ -82,6 +82,12 @@ func (g *generator) add(move string) {
 		g.write(edits...)
 	case "clash":
 		g.addClash()
+	case "outage":
+		g.write(edit{"put", g.path(), "1"})
+		g.add("catch-up")
+		g.add("down")
+		g.write(g.edit(g.lastPath))
+		g.add("sleep")
 	case "relay":
 		g.addRelay()
 	case "lockout":

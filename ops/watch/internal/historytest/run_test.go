@@ -32,6 +32,7 @@ type run struct {
 	process  *process // the latest one, or nil
 	failure  *failure
 
+	isEnding        bool // all steps of the history have been taken
 	isReading       bool // the follower may be in the middle of a read
 	hasRaced        bool // the tree has changed during a read
 	wasCutAfterLoss bool // the follower has lost a connection to the spare server
@@ -112,6 +113,7 @@ func (r *run) take(s step) {
 
 // finish removes every reason why the follower may differ from the model, and compares them.
 func (r *run) finish() {
+	r.isEnding = true
 	for _, path := range r.tree.subtree(root) {
 		if r.tree[path].hidden {
 			r.take(step{action: "reveal", path: path})
