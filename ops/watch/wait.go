@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,7 +61,7 @@ type waiter struct {
 
 	missing     string    // describes the first unmet condition, if there is one
 	since       time.Time // when the conditions became true; zero while they are false
-	reconnected bool      // a Gap has restarted since
+	reconnected bool      // since is the end of a Gap
 	proof       proof
 }
 
@@ -127,8 +128,14 @@ func (t *waiter) advance(ctx context.Context) (done bool, err error) {
 
 // applyEvents evaluates the conditions after each event, because they may be met or broken only briefly.
 func (t *waiter) applyEvents(events []Event) (done bool, err error) {
+	var denial error // an unreadable ancestor precedes a match that may still prove the conditions
 	since := t.since
 	for _, e := range events {
+		if e.Kind == Denied {
+			denial = cmp.Or[error](denial, &ops.Error{Op: "wait", Path: e.Path, Err: ops.ErrNoAuth})
+			continue
+		}
+
 		if e.Coalesced || e.Kind == Gap {
 			t.since = time.Time{}
 		}
@@ -136,19 +143,18 @@ func (t *waiter) applyEvents(events []Event) (done bool, err error) {
 			continue // its deletion follows
 		}
 
-		if err := t.opts.applyEvent(t.now, e); err != nil {
-			return false, err
-		}
+		t.opts.applyEvent(t.now, e)
 		t.evaluate()
 		if t.missing == "" && t.opts.needsOneState() && len(t.lost) == 0 {
 			return true, nil
 		}
 	}
 
-	if !t.since.Equal(since) {
-		t.reconnected = slices.ContainsFunc(events, func(e Event) bool { return e.Kind == Gap })
+	hasGap := slices.ContainsFunc(events, func(e Event) bool { return e.Kind == Gap })
+	if hasGap || !t.since.Equal(since) {
+		t.reconnected = hasGap
 	}
-	return false, nil
+	return false, denial
 }
 
 // evaluate checks the conditions against the known state.

@@ -43,18 +43,15 @@ func (o WaitOptions) update(now *waitState, path string, z *Znode) {
 	}
 }
 
-// applyEvent updates the known state of the znodes with an event.
-func (o WaitOptions) applyEvent(now *waitState, e Event) error {
+// applyEvent updates the known state of the znodes with an event other than Denied.
+func (o WaitOptions) applyEvent(now *waitState, e Event) {
 	switch e.Kind {
 	case Gap:
-	case Denied:
-		return &ops.Error{Op: "wait", Path: e.Path, Err: ops.ErrNoAuth}
 	case Deleted:
 		o.update(now, e.Path, nil)
 	default:
 		o.update(now, e.Path, &Znode{e.Path, e.Stat, e.Data})
 	}
-	return nil
 }
 
 // unmetConditions describes the first unmet condition, or returns "" if all hold.
