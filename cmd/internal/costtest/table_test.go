@@ -300,6 +300,12 @@ var table = []row{
 	{"watch, with a job", startsShortJob("watch /r -r"), childIsCreated, []budget{
 		{anyStreams, []cost{{4, 14, 6, 2}, {32, 110, 40, 2}}, ""},
 	}},
+	{"watch, of a busy parent", prints("watch /r -r"), parentKeepsBeingRecreated, []budget{
+		{noTerminal, []cost{{4, 14, 630, 31}, {32, 110, 5050, 31}}, ""},
+	}},
+	{"watch, on old servers", prints("watch /r -r"), writesFollowARepairOnOldServers, []budget{
+		{noTerminal, []cost{{4, 0, 190, 410}}, ""},
+	}},
 	{"mirror", startsShortJob("mirror /r $DIR"), childIsCreated, []budget{
 		{anyStreams, []cost{{4, 14, 6, 2}, {32, 110, 40, 2}}, ""},
 	}},
