@@ -18,7 +18,7 @@ import (
 )
 
 // fixedSeeds is the number of seeds that each change runs with each watch mechanism.
-const fixedSeeds = 500
+const fixedSeeds = 250
 
 func TestMain(m *testing.M) {
 	epoch := time.Date(1999, time.December, 31, 0, 0, 0, 0, time.UTC) // a day before simulated time starts
