@@ -35,11 +35,13 @@ var followers = map[string]func(*run) follower{
 	"mirror-once":       mirrorOf(mirrorSpec{once: true}),
 	"mirror-exact-once": mirrorOf(mirrorSpec{deleteExtra: true, once: true}),
 
-	"wait-gone":   waitOf(waitSpec{targets: []string{"/t/*"}, gone: true}),
-	"wait-glob":   waitOf(waitSpec{targets: []string{"/t/*/a"}}),
-	"wait-paths":  waitOf(waitSpec{targets: []string{"/t/a", "/t/b"}}),
-	"wait-once":   waitOf(waitSpec{targets: []string{"/t/*"}, once: true}),
-	"wait-stable": waitOf(waitSpec{targets: []string{"/t/a"}, stable: stableTime}),
+	"wait-gone":       waitOf(waitSpec{targets: []string{"/t/*"}, gone: true}),
+	"wait-gone-paths": waitOf(waitSpec{targets: []string{"/t/a", "/t/b"}, gone: true}),
+	"wait-glob":       waitOf(waitSpec{targets: []string{"/t/*/a"}, condition: "value=1"}),
+	"wait-paths":      waitOf(waitSpec{targets: []string{"/t/a", "/t/b"}, condition: "value=1"}),
+	"wait-children":   waitOf(waitSpec{targets: []string{"/t/*"}, condition: "children=1"}),
+	"wait-once":       waitOf(waitSpec{targets: []string{"/t/*"}, condition: "value=1", once: true}),
+	"wait-stable":     waitOf(waitSpec{targets: []string{"/t/a"}, condition: "value=1", stable: stableTime}),
 
 	"group": newGroupFollower,
 }

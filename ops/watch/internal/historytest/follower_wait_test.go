@@ -13,12 +13,20 @@ import (
 // stableTime is shorter than any sleep step.
 const stableTime = 4 * time.Second
 
-// waitSpec describes a command line of 'zooctl wait'. Unless gone is set, the znodes must have the value 1.
+// conditions evaluates each condition in the model.
+var conditions = map[string]func(t tree, znode string) bool{
+	"":           func(tree, string) bool { return true },
+	"value=1":    func(t tree, znode string) bool { return string(t[znode].data) == "1" },
+	"children=1": func(t tree, znode string) bool { return t.countChildren(znode) == 1 },
+}
+
+// waitSpec describes a command line of 'zooctl wait'.
 type waitSpec struct {
-	targets []string
-	gone    bool
-	once    bool
-	stable  time.Duration
+	targets   []string
+	condition string // a key of conditions
+	gone      bool
+	once      bool
+	stable    time.Duration
 }
 
 // waitFollower runs [watch.Wait].
@@ -38,12 +46,12 @@ func (f *waitFollower) follow(ctx context.Context, p *process) error {
 	opts := watch.WaitOptions{Gone: f.gone, Once: f.once, Stable: f.stable, OnMessage: p.onMessage}
 	opts.OnUnmet = func(string) { p.ready() }
 	opts.Paths, opts.Patterns = f.splitTargets(f.targets)
-	if !f.gone {
-		isOne, err := watch.ParseCondition("value=1")
+	if f.condition != "" {
+		condition, err := watch.ParseCondition(f.condition)
 		if err != nil {
 			return err
 		}
-		opts.All = []watch.Condition{isOne}
+		opts.All = []watch.Condition{condition}
 	}
 
 	err := watch.Wait(ctx, watch.Dialer(p.config), opts)
@@ -62,7 +70,7 @@ func (f *waitFollower) follow(ctx context.Context, p *process) error {
 
 // holdsIn reports whether the condition holds in t.
 func (f *waitFollower) holdsIn(t tree) bool {
-	isUnready := func(znode string) bool { return string(t[znode].data) != "1" }
+	isUnready := func(znode string) bool { return !conditions[f.condition](t, znode) }
 	for _, target := range f.targets {
 		found := t.matching(target)
 		if f.gone != (len(found) == 0) || slices.ContainsFunc(found, isUnready) {
@@ -98,12 +106,19 @@ func (f *waitFollower) checkSuccess(p *process) {
 	if !knewLostTree || f.holdsIn(f.states[f.idleAt].tree) {
 		return
 	}
-	for _, znode := range f.states[f.idleAt].tree.matching(f.targets[0]) {
-		hasReturned := slices.ContainsFunc(f.states[f.lossAt:], func(s state) bool { return s.tree.has(znode) })
-		if !hasReturned {
-			f.failf("wait does not succeed because a znode was lost", "%s", znode)
+
+	for _, target := range f.targets {
+		for _, znode := range f.states[f.idleAt].tree.matching(target) {
+			if !f.hasReturned(znode) {
+				f.failf("wait does not succeed because a znode was lost", "%s", znode)
+			}
 		}
 	}
+}
+
+// hasReturned reports whether a znode has existed since the data loss.
+func (f *waitFollower) hasReturned(znode string) bool {
+	return slices.ContainsFunc(f.states[f.lossAt:], func(s state) bool { return s.tree.has(znode) })
 }
 
 func (f *waitFollower) checkRefusal(p *process) {
