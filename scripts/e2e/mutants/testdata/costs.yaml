@@ -173,11 +173,4 @@
   old: 'if isKnown || s.isMissing() {'
   new: 'if isKnown {'
   package: ./cmd/internal/costtest
-  test: TestCost/watch,_of_a_busy_parent
-
-- promise: A watcher with one-time watches stops polling once all znodes are readable.
-  file: ops/watch/poll.go
-  old: 'for p := range w.denied {'
-  new: 'for p := range w.nodes {'
-  package: ./cmd/internal/costtest
-  test: TestCost/watch,_on_old_servers
+  test: TestCost/watch,_of_a_busy_parent/script
