@@ -180,6 +180,12 @@ func (f *mirrorFollower) awaitRecovery() bool {
 	}
 	f.sleep(patience)
 
+	// The batch that ends the wait may be the one in which the mirror crashes.
+	if !f.isRunning() && !f.process.hasSucceeded {
+		f.catchUp()
+		return false
+	}
+
 	f.hasRecovered = true
 	return true
 }
