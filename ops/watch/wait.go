@@ -175,7 +175,7 @@ func (t *waiter) describeUnmet() string {
 	case t.missing != "":
 		return t.missing
 	case t.watcher.tail == nil:
-		return "the connection was lost before the conditions could be confirmed"
+		return connectionLost
 	case t.reconnected && t.opts.Stable > 0:
 		return fmt.Sprintf("the conditions have held for less than %v since reconnecting", t.opts.Stable)
 	}

@@ -21,6 +21,9 @@ import (
 //     round trip allow no better proof, and must not make the wait starve.
 const maxDoubtfulBatches = 5
 
+// connectionLost is the reason why a wait without a connection does not succeed.
+const connectionLost = "the connection was lost before the conditions could be confirmed"
+
 // proof is the evidence from the batches that have followed the one after which the conditions first held.
 type proof struct {
 	isComplete bool
@@ -72,16 +75,18 @@ func (t *waiter) catchUp(ctx context.Context) ([]Event, error) {
 		return w.filterEvents(events), nil
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case t.opts.Once || !w.needsReconnect(err):
+	case !w.needsReconnect(err):
 		return nil, err
 	}
+
+	t.proof.objection = connectionLost
 	return nil, nil
 }
 
 // judgeBatch adds a batch from catchUp to the proof.
 func (t *waiter) judgeBatch(events []Event) {
 	p := &t.proof
-	if p.objection != "" || t.watcher.tail == nil {
+	if p.objection != "" {
 		p.doubtful = 0
 		return
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
@@ -101,6 +102,21 @@ func TestSingleCheckIsNotFooledByARename(t *testing.T) {
 			assert.ErrorIs(t, r.wait(watch.WaitOptions{Patterns: []string{"/r/*"}, Gone: true, Once: true}), c.want, "result of the wait")
 		})
 	}
+}
+
+func TestSingleCheckDoesNotReconnect(t *testing.T) {
+	t.Parallel()
+	r := newRace(t, false)
+	r.write("create /r/a")
+
+	opts := watch.WaitOptions{Paths: []string{"/r", "/r/a"}, Once: true}
+	w := open(t, r.proxy, watch.Options{Paths: opts.Paths})
+	w.conn.Cut()
+	testwait.Until(t, "the watcher has noticed the loss of its connection", w.IsBehind)
+
+	err := watch.WaitOn(r.ctx, w.Watcher, opts)
+	require.ErrorIs(t, err, watch.ErrNotYet, "result of the wait")
+	assert.ErrorContains(t, err, "the connection was lost", "result of the wait")
 }
 
 // The proxy shows each znode as ready between two writes, as if the znodes took turns in step with the reads.
