@@ -1,4 +1,4 @@
-package ops_test
+package e2e_test
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/ops/mirror"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -22,12 +23,12 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// Given a zero-value options struct, each function must either use defaults or return an error.
+// Given a zero-value options struct, each function of the layer ops must either use defaults or return an error.
 func TestZeroValueOptionsDoNotCausePanics(t *testing.T) {
 	t.Parallel()
-	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
+	c, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a/b", []byte("value"), ops.CreateOptions{Parents: true}))(t)
-	again := func(context.Context, int64) (*ops.Conn, error) { return dial(t, c.Server()), nil }
+	again := func(context.Context, int64) (*ops.Conn, error) { return testzk.Dial(t, c.Server()), nil }
 
 	t.Run("backup", func(t *testing.T) {
 		var file bytes.Buffer
