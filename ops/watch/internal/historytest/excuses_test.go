@@ -1,7 +1,10 @@
 package historytest
 
 import (
+	"strings"
+
 	"github.com/zooctl/zooctl/internal/zk/zpath"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
@@ -12,9 +15,22 @@ import (
 // the repair of its ACL, so a follower learns of them only by polling.
 func (r *run) mayHaveMissedUnreadableZnodes() bool { return r.needsPoll }
 
-// matchMayBeWithheld excuses a wait that succeeds wrongly. The servers withhold the events of an unreadable match, so
-// the wait cannot know it.
-func (p *process) matchMayBeWithheld() bool { return p.hasSeen(tree.hasHidden) }
+// matchMayBeWithheld excuses a wait that succeeds wrongly. The servers withhold the events of an unreadable znode, so
+// the wait cannot know a match that is unreadable or has an unreadable ancestor. Nor can it count an unreadable child.
+func (f *waitFollower) matchMayBeWithheld(t tree) bool {
+	countsChildren := strings.HasPrefix(f.condition, "children")
+	for _, target := range f.targets {
+		for _, match := range t.matching(target) {
+			for znode, n := range t {
+				isCounted := countsChildren && ops.Parent(znode) == match
+				if n.hidden && (zpath.Within(match, znode) || isCounted) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
 
 // shortLivedZnodeMayBeOutOfOrder excuses the order of a znode that was gone before it could be read. If its events
 // arrive after a batch has begun, they may be reported after the parent's deletion. Postponing such znodes would flood
@@ -26,7 +42,9 @@ func (r *run) shortLivedZnodeMayBeOutOfOrder(e watch.Event) bool {
 
 // mergeMayDropEarlierDeletions excuses a deletion that precedes a child's. [watch.Merge] keeps only the child's last
 // deletion, which may belong to a later parent.
-func (r *run) mergeMayDropEarlierDeletions() bool { return r.history.debounce == "settle" }
+func (r *run) mergeMayDropEarlierDeletions(child string) bool {
+	return r.history.debounce == "settle" && r.deletions[child] > 1
+}
 
 // mayVanishBelowUnreadableZnode excuses a live znode that is reported as deleted, and later as created. The watcher
 // cannot list an unreadable ancestor that was recreated.
@@ -47,7 +65,7 @@ func (r *run) mayVanishBelowRecreatedParent(e watch.Event) bool {
 	}
 
 	for deleted := range r.deletions {
-		if zpath.IsDescendant(e.Path, deleted) {
+		if zpath.IsDescendant(e.Path, deleted) && r.everWritten[deleted] {
 			return true
 		}
 	}
@@ -58,6 +76,6 @@ func (r *run) mayVanishBelowRecreatedParent(e watch.Event) bool {
 // a full read, the watcher never knows the child, and has no change to report.
 func (r *run) fullReadMayKeepOldChildCount(e watch.Event) bool { return e.Synthetic && r.hasRaced }
 
-// mayMissEndOfRestore excuses a mirror that waits for the full time although the restore is complete. It cannot count
-// the znodes once it has lost its session. That is only slow, and it keeps its files meanwhile.
+// mayMissEndOfRestore lets a mirror use all of its documented 20 seconds although the restore is complete. It cannot
+// count the znodes once it has lost its session. It must still keep its files meanwhile, and equal the tree afterwards.
 func (r *run) mayMissEndOfRestore() bool { return r.wasCutAfterLoss }

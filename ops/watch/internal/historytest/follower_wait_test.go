@@ -94,7 +94,7 @@ func (f *waitFollower) hasHeld(p *process) bool {
 }
 
 func (f *waitFollower) checkSuccess(p *process) {
-	if p.matchMayBeWithheld() {
+	if p.hasSeen(f.matchMayBeWithheld) {
 		return
 	}
 

@@ -169,11 +169,11 @@ func (f *watchFollower) checkRelatives(e watch.Event) {
 		f.failf("a creation follows the parent's", "%s", e.Path)
 	}
 
-	if e.Kind != watch.Deleted || f.mergeMayDropEarlierDeletions() {
+	if e.Kind != watch.Deleted {
 		return
 	}
 	for other := range f.latest {
-		if ops.Parent(other) == e.Path {
+		if ops.Parent(other) == e.Path && !f.mergeMayDropEarlierDeletions(other) {
 			f.failf("a deletion follows the children's", "%s", e.Path)
 		}
 	}

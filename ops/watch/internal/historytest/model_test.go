@@ -72,17 +72,24 @@ type change struct {
 
 // model knows every state that the servers have had.
 type model struct {
-	tree       tree
-	states     []state // the last one equals tree
-	lossAt     int     // index of the first state after the data loss, or 0
-	backup     tree    // the znodes that have been deleted or lost
-	deletions  map[string]int
-	everHidden map[string]bool
-	changes    []change // since the last commit
+	tree        tree
+	states      []state // the last one equals tree
+	lossAt      int     // index of the first state after the data loss, or 0
+	backup      tree    // the znodes that have been deleted or lost
+	deletions   map[string]int
+	everHidden  map[string]bool
+	everWritten map[string]bool // the value was set after the creation
+	changes     []change        // since the last commit
 }
 
 func newModel() *model {
-	m := &model{tree: tree{}, backup: tree{}, deletions: map[string]int{}, everHidden: map[string]bool{}}
+	m := &model{
+		tree:        tree{},
+		backup:      tree{},
+		deletions:   map[string]int{},
+		everHidden:  map[string]bool{},
+		everWritten: map[string]bool{},
+	}
 	m.commit()
 	return m
 }
@@ -127,6 +134,7 @@ func (m *model) put(path string, n node) {
 
 	old.data = n.data
 	m.tree[path] = old
+	m.everWritten[path] = true
 	m.changes = append(m.changes, change{"set", path, old})
 }
 
