@@ -36,8 +36,7 @@ func (f *waitFollower) matchMayBeWithheld(t tree) bool {
 // arrive after a batch has begun, they may be reported after the parent's deletion. Postponing such znodes would flood
 // a slow link.
 func (r *run) shortLivedZnodeMayBeOutOfOrder(e watch.Event) bool {
-	hasWholeBatches := r.history.debounce == "pause" && !r.hasRaced
-	return wasNeverRead(e) && !hasWholeBatches
+	return wasNeverRead(e) && r.eventsMayArriveDuringReads()
 }
 
 // mergeMayDropEarlierDeletions excuses a deletion that precedes a child's. [watch.Merge] keeps only the child's last
@@ -58,9 +57,9 @@ func (r *run) mayVanishBelowUnreadableZnode(e watch.Event) bool {
 }
 
 // mayVanishBelowRecreatedParent excuses the same with one-time watches. If a write has used up a znode's watch, and
-// the znode is recreated during a read, the watcher finds the new subtree before it notices the recreation.
+// the events of its recreation arrive during a read, the watcher finds the new subtree before it notices the recreation.
 func (r *run) mayVanishBelowRecreatedParent(e watch.Event) bool {
-	if !r.bench.hasOneTimeWatches || !r.hasRaced {
+	if !r.bench.hasOneTimeWatches || !r.eventsMayArriveDuringReads() {
 		return false
 	}
 

@@ -97,6 +97,10 @@ func (r *run) noteChange() {
 	r.needsPoll = r.needsPoll || r.tree.hasHidden()
 }
 
+// eventsMayArriveDuringReads reports whether the follower may have read a znode before it had all earlier events.
+// Without a pause, the first event starts a read.
+func (r *run) eventsMayArriveDuringReads() bool { return r.hasRaced || r.history.debounce != "pause" }
+
 func (r *run) disconnect(how func()) {
 	if r.isRunning() {
 		r.process.wasDisconnected = true
