@@ -22,6 +22,7 @@ import (
 	"github.com/zooctl/zooctl/internal/ops/filetree"
 	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -166,9 +167,20 @@ func (m *Mirror) claim() error {
 
 // syncAll synchronizes the whole directory with the subtree.
 func (m *Mirror) syncAll() error {
+	if err := m.syncDirectories([]string{m.rootZnode}); err != nil {
+		return err
+	}
+	m.reportNewProblems()
+	return nil
+}
+
+// syncDirectories synchronizes the directories of the given znodes, and everything in them. None of the directories
+// may contain another.
+func (m *Mirror) syncDirectories(tops []string) error {
+	isInside := withinAny(tops)
 	c := cleaner{Mirror: m, wanted: map[string]bool{".": true, folder.Value: true}, denied: make(map[string]bool)}
 	for z := range m.watcher.All() {
-		if m.isPlaceholder(z.Path) {
+		if m.isPlaceholder(z.Path) || !isInside(z.Path) {
 			continue
 		}
 
@@ -182,26 +194,48 @@ func (m *Mirror) syncAll() error {
 		c.denied[m.fileName(p)] = true
 	}
 
-	if err := c.clean(".", c.denied["."]); err != nil {
-		return err
+	for _, top := range tops {
+		name := m.fileName(top)
+		if err := c.clean(name, c.denied[name]); err != nil {
+			return err
+		}
+		if err := m.update(top); err != nil {
+			return err
+		}
 	}
 
-	if err := m.update(m.rootZnode); err != nil {
-		return err
+	update := func(znode string) error {
+		if !isInside(znode) {
+			return nil
+		}
+		return m.update(znode)
 	}
 	for z := range m.watcher.All() {
-		if err := m.update(z.Path); err != nil {
+		if err := update(z.Path); err != nil {
 			return err
 		}
 	}
 	for p := range m.watcher.Denied() {
-		if err := m.update(p); err != nil {
+		if err := update(p); err != nil {
 			return err
 		}
 	}
-
-	m.reportNewProblems()
 	return nil
+}
+
+// withinAny returns a function that reports whether a znode is one of tops, or a descendant of one.
+func withinAny(tops []string) func(znode string) bool {
+	isTop := make(map[string]bool, len(tops))
+	for _, top := range tops {
+		isTop[top] = true
+	}
+
+	return func(znode string) bool {
+		for !isTop[znode] && znode != "/" {
+			znode = ops.Parent(znode)
+		}
+		return isTop[znode]
+	}
 }
 
 // markFinished saves the list of znodes that syncAll could not copy, which also undoes markUnfinished. If the
@@ -217,9 +251,9 @@ func (m *Mirror) markFinished() error {
 // Apply updates the directory for events returned by the mirror's Watcher.
 func (m *Mirror) Apply(events []watch.Event) error {
 	// The watcher has no events for the znodes that were deleted below a directory while it could not be listed.
-	denialEnded, hadDirectory := m.endedDenials()
-	if hadDirectory {
-		if err := m.syncAll(); err != nil {
+	denialEnded, directories := m.endedDenials()
+	if len(directories) > 0 {
+		if err := m.syncDirectories(directories); err != nil {
 			_ = m.markUnfinished() // best effort; this can also fail on a full disk
 			return err
 		}
@@ -263,9 +297,9 @@ func (m *Mirror) Apply(events []watch.Event) error {
 	return m.recordMissing()
 }
 
-// endedDenials reports whether a znode that was unreadable is now readable or gone, and whether such a znode has a
-// directory.
-func (m *Mirror) endedDenials() (ended, hasDirectory bool) {
+// endedDenials reports whether a znode that was unreadable is now readable or gone, and returns the outermost such znodes
+// that have a directory.
+func (m *Mirror) endedDenials() (ended bool, directories []string) {
 	for name, p := range m.problems {
 		if !errors.Is(p.Err, ops.ErrNoAuth) || m.watcher.IsDenied(p.Znode) {
 			continue
@@ -273,10 +307,10 @@ func (m *Mirror) endedDenials() (ended, hasDirectory bool) {
 
 		ended = true
 		if info, err := m.files.Lstat(name); err == nil && info.IsDir() {
-			return true, true
+			directories = append(directories, p.Znode)
 		}
 	}
-	return ended, false
+	return ended, zpath.Outermost(directories)
 }
 
 // retryBlocked retries the znodes that another znode's file has blocked. That file has the same name, or belongs to an

@@ -70,12 +70,19 @@ func TestMirrorCopiesAChildThatAnUnreadableLeafHasGained(t *testing.T) {
 }
 
 // Synchronizing the whole directory would restore the edited file.
-func TestRepairOfALeafDoesNotRereadTheDirectory(t *testing.T) {
+func TestRepairLeavesTheRestOfTheDirectoryAlone(t *testing.T) {
 	t.Parallel()
-	f := start(t, "/m/a", "/m/other")
-	w, m := f.startWithUnreadable()
 
-	f.write("other", "edited")
-	f.repair(w, m)
-	f.expect(map[string]string{".value": "/m", "a": "repaired", "other": "edited"})
+	for name, znodes := range map[string][]string{"leaf": {"/m/a", "/m/ab"}, "parent": {"/m/a", "/m/ab", "/m/a/child"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := start(t, znodes...)
+			w, m := f.startWithUnreadable()
+
+			f.write("ab", "edited")
+			f.write("foreign", "foreign")
+			f.repair(w, m)
+			assert.Subset(t, files(t, f.dir), map[string]string{"ab": "edited", "foreign": "foreign"}, "files in the mirror")
+		})
+	}
 }

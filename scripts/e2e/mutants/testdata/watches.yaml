@@ -107,17 +107,17 @@
 
 - promise: A mirror cleans a directory whose znode has become readable.
   file: internal/ops/mirror/mirror.go
-  old: 'if hadDirectory {'
-  new: 'if hadDirectory && false {'
+  old: 'if len(directories) > 0 {'
+  new: 'if false {'
   package: ./internal/ops/mirror
   test: TestMirrorCleansADirectoryThatBecomesReadable
 
-- promise: A mirror does not reread its directory for a leaf that has become readable.
+- promise: A mirror synchronizes only the directory of a znode that has become readable.
   file: internal/ops/mirror/mirror.go
-  old: 'if hadDirectory {'
-  new: 'if hadDirectory || denialEnded {'
+  old: 'm.syncDirectories(directories)'
+  new: 'm.syncAll()'
   package: ./internal/ops/mirror
-  test: TestRepairOfALeafDoesNotRereadTheDirectory
+  test: TestRepairLeavesTheRestOfTheDirectoryAlone
 
 - promise: A mirror copies the children that an unreadable leaf has gained.
   file: internal/ops/mirror/mirror.go
