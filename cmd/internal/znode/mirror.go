@@ -269,7 +269,11 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 
 // newRetainer returns the retainer that keeps the files after a data loss.
 func (m *mirrorFlags) newRetainer(a *cli.App, otherSource bool) mirror.Retainer {
-	retainer := mirror.Retainer{Top: m.watchOpts.Paths[0], Dir: m.dir, OtherSource: otherSource}
+	retainer := mirror.Retainer{Top: m.watchOpts.Paths[0], Dir: m.dir, OtherSource: otherSource, DryRun: m.dryRun}
+	retainer.OnPartial = func(limit time.Duration) {
+		a.IO.Notice(retainer.Top + " has fewer znodes than " + m.dir + "; waiting up to " + limit.String() + " for the rest of an import")
+	}
+
 	var warnedAt time.Time
 	if !m.once {
 		retainer.OnWait = func() {

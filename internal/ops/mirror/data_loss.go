@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strconv"
@@ -33,9 +34,14 @@ type Retainer struct {
 	Top, Dir string
 	// OtherSource means that Dir was mirrored from other servers, whose zxids are not comparable.
 	OtherSource bool
-	// OnWait is called before the retainer waits for the subtree. If it is nil, the retainer changes no file, and
-	// fails with [ops.ErrNoNode] instead of waiting.
+	// DryRun keeps a starting mirror from waiting for the rest of a restore. A dry run does not record the new state,
+	// so it would wait every time.
+	DryRun bool
+	// OnWait is called before the retainer waits for a missing or empty subtree. If it is nil, the retainer changes no
+	// file, and fails with [ops.ErrNoNode] instead. It still waits for the rest of a restore that has begun.
 	OnWait func()
+	// OnPartial, if set, is called before the retainer waits for the rest of a restore, for at most limit.
+	OnPartial func(limit time.Duration)
 
 	restoreTime time.Duration // replaces maxRestoreTime in tests
 }
@@ -44,7 +50,7 @@ type Retainer struct {
 func (r Retainer) AddTo(opts *watch.Options) {
 	opts.OnEmpty = r.OnEmpty
 	opts.AwaitRestore = r.awaitRestore
-	if r.OtherSource {
+	if r.OtherSource || r.DryRun {
 		return
 	}
 
@@ -52,6 +58,9 @@ func (r Retainer) AddTo(opts *watch.Options) {
 	if written := manifestOf(r.Top, r.Dir); written != nil {
 		_ = written.root.Close() // nothing was written
 		opts.EarlierPzxid = written.pzxid()
+		if written.has(dataLostEntry) {
+			opts.EarlierPzxid = math.MaxInt64 // the loss is certain, however far the servers have advanced since
+		}
 	}
 }
 
@@ -117,13 +126,21 @@ func (r Retainer) awaitRestore(ctx context.Context, c *ops.Conn) {
 	_ = written.root.Close() // nothing was written
 	kept := written.countZnodes()
 
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.restoreTime, maxRestoreTime))
+	limit := cmp.Or(r.restoreTime, maxRestoreTime)
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
-	for {
+	for isFirst := true; ; isFirst = false {
 		// A failed count says nothing about the import. If the error lasts, the watcher reports it.
 		restored, _ := c.Count(ctx, r.Top)
-		if restored >= kept || !await.Sleep(ctx, time.Second) {
+		if restored >= kept {
+			return
+		}
+
+		if isFirst && r.OnPartial != nil {
+			r.OnPartial(limit)
+		}
+		if !await.Sleep(ctx, time.Second) {
 			return
 		}
 	}

@@ -2,12 +2,15 @@ package mirror_test
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/internal/ops/mirror"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -26,6 +29,7 @@ func TestStartDuringAnImport(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		isLost, otherSource bool
+		isMarked, dryRun    bool   // an earlier mirror has recorded the loss; this one only previews
 		removed             string // this znode is deleted first
 		created, late       string // these are created before the start, and when the mirror begins to wait
 		wantFile            bool   // the file of /m/b is kept
@@ -35,6 +39,8 @@ func TestStartDuringAnImport(t *testing.T) {
 		"the import is complete":     {isLost: true, created: "/m /m/a /m/b", wantFile: true, wantWaits: 1},
 		"the import has not begun":   {isLost: true, late: "/m/b", wantFile: true, wantWaits: 1},
 		"the servers are other ones": {isLost: true, otherSource: true, created: "/m /m/a"},
+		"a dry run":                  {isLost: true, dryRun: true, created: "/m /m/a"},
+		"later writes hide the loss": {isMarked: true, removed: "/m/b", late: "/m/b", wantFile: true, wantWaits: 1},
 		"a znode was deleted":        {removed: "/m/b"},
 		"the subtree was recreated":  {removed: "/m", created: "/m /m/a"},
 		"the subtree was deleted":    {removed: "/m"},
@@ -50,6 +56,10 @@ func TestStartDuringAnImport(t *testing.T) {
 			f.create("/m/b")
 			_, earlier := f.open(mirror.Options{})
 			earlier.Close()
+			if c.isMarked {
+				manifest := must.Get(os.ReadFile(filepath.Join(f.dir, folder.Written)))(t)
+				f.write(folder.Written, string(manifest)+"+/data-lost\n")
+			}
 
 			if c.isLost {
 				f.servers = clustertest.Start(t, 1)
@@ -75,7 +85,7 @@ func TestStartDuringAnImport(t *testing.T) {
 				f.create("/m")
 				f.create("/m/a")
 			}
-			mirror.Retainer{Top: "/m", Dir: f.dir, OtherSource: c.otherSource, OnWait: beginImport}.AddTo(&opts)
+			mirror.Retainer{Top: "/m", Dir: f.dir, OtherSource: c.otherSource, DryRun: c.dryRun, OnWait: beginImport}.AddTo(&opts)
 
 			w := must.Get(watch.Open(f.ctx, func(context.Context, int64) (*ops.Conn, error) { return testzk.Dial(t, proxy.Addr), nil }, opts))(t)
 			defer w.Close()
