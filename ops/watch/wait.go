@@ -41,7 +41,8 @@ type WaitOptions struct {
 // fails if the conditions may hold only because the servers have lost znodes, as in a restore from a backup.
 //
 // Conditions on several znodes must survive the changes that arrive while the znodes are read. Wait can therefore
-// miss such a state if it lasts less than a round trip, or a few round trips if the znodes change even faster.
+// miss a state of several znodes that lasts less than a round trip. If the znodes change faster than they can be read,
+// no state can be proved. Wait then succeeds once five further reads in a row have agreed with the conditions.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	values := slices.ContainsFunc(opts.All, Condition.Valued)
 	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HidePlaceholders: true, OnMessage: opts.OnMessage})
@@ -62,6 +63,7 @@ type waiter struct {
 	missing     string    // describes the first unmet condition, if there is one
 	since       time.Time // when the conditions became true; zero while they are false
 	reconnected bool      // since is the end of a Gap
+	denial      error     // a znode is unreadable, so the wait fails instead of blocking again
 	proof       proof
 }
 
@@ -82,6 +84,9 @@ func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 				return err
 			}
 			t.since = time.Time{} // decide again after its event
+		}
+		if t.denial != nil && !t.hasHeld() {
+			return t.denial
 		}
 		if opts.Once && (!t.hasHeld() || t.proof.objection != "") {
 			return opts.unmetError(t.describeUnmet())
@@ -128,11 +133,12 @@ func (t *waiter) advance(ctx context.Context) (done bool, err error) {
 
 // applyEvents evaluates the conditions after each event, because they may be met or broken only briefly.
 func (t *waiter) applyEvents(events []Event) (done bool, err error) {
-	var denial error // an unreadable ancestor precedes a match that may still prove the conditions
+	mayLackMatches := false
 	since := t.since
 	for _, e := range events {
 		if e.Kind == Denied {
-			denial = cmp.Or[error](denial, &ops.Error{Op: "wait", Path: e.Path, Err: ops.ErrNoAuth})
+			t.denial = cmp.Or[error](t.denial, &ops.Error{Op: "wait", Path: e.Path, Err: ops.ErrNoAuth})
+			mayLackMatches = mayLackMatches || t.hidesMatches(e)
 			continue
 		}
 
@@ -154,7 +160,17 @@ func (t *waiter) applyEvents(events []Event) (done bool, err error) {
 	if hasGap || !t.since.Equal(since) {
 		t.reconnected = hasGap
 	}
-	return false, denial
+	if mayLackMatches {
+		return false, t.denial
+	}
+	return false, nil
+}
+
+// hidesMatches reports whether a Denied event leaves the conditions unknown. It does not if the znode is only an
+// ancestor, and a persistent watch has announced its readable descendants.
+func (t *waiter) hidesMatches(e Event) bool {
+	w := t.watcher
+	return e.Synthetic || !w.tail.Stays() || w.selection.includes(Event{Path: e.Path})
 }
 
 // evaluate checks the conditions against the known state.

@@ -244,7 +244,7 @@ func TestShortLivedZnodeProvesOnlyWhatIsKnownOfIt(t *testing.T) {
 	}
 }
 
-func TestUnreadableAncestorFailsAWaitUnlessAMatchProvesIt(t *testing.T) {
+func TestUnreadableAncestorFailsAWaitUnlessItsConditionsHold(t *testing.T) {
 	testkind.Embedded(t, withholdsEvents)
 	t.Parallel()
 
@@ -253,7 +253,8 @@ func TestUnreadableAncestorFailsAWaitUnlessAMatchProvesIt(t *testing.T) {
 		want error
 	}{
 		"any match":   {nil, nil},
-		"all matches": {conditions(t, "value=yes"), ops.ErrNoAuth},
+		"all matches": {conditions(t, "value=yes"), nil},
+		"not yet":     {conditions(t, "value=no"), ops.ErrNoAuth},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
