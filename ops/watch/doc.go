@@ -40,13 +40,25 @@
 // The package never writes znodes. It reports an ACL change only if that makes a znode unreadable or readable. A
 // znode that becomes readable is reported as [Changed], or as [Created] if it has never been read.
 //
+// # Limits
+//
+// These rare effects leave the final state of the cache right:
+//
+//   - A znode that is deleted before it can be read may be reported outside its parent's lifetime.
+//   - [Merge], and therefore Options.Settle, keeps only a znode's last deletion, which may follow its parent's.
+//   - If the recreation of a znode is noticed late, its new descendants are reported as deleted and created again.
+//     That happens if the znode was unreadable, or if a write had used up its one-time watch.
+//   - If a child is deleted during a full read, the event of a pattern's match may still count that child.
+//
+// [Wait] cannot take an unreadable match into account until a poll has found it.
+//
 // # Invariants of the cache
 //
 // The Watcher reads znodes in batches, and the tree can change between any two requests. In whichever order the
 // notices and the replies arrive, the following holds after each batch:
 //
 //  1. The cache of a recursive watch is a tree. A znode enters it after its parent and leaves it before its parent,
-//     and the events have that order. An unreadable znode keeps its place, and its children.
+//     and its events have that order. An unreadable znode keeps its place, and its children.
 //  2. Each znode is cached as its latest read found it. A znode leaves the cache only if a read shows that it or an
 //     ancestor was deleted.
 //  3. Every child of a readable znode is cached, or will be announced by a notice or found by a poll. The children

@@ -158,7 +158,8 @@ func (w *Watcher) Close() {
 }
 
 // Next waits for changes and returns at least one event. The events for each znode are in order. A znode's
-// creation is reported after its parent's, and its deletion before its parent's.
+// creation is reported after its parent's, and its deletion before its parent's, apart from the limits in the
+// package comment.
 //
 // Next recovers from lost connections and sessions. It fails after a permanent error, such as rejected
 // credentials, or when ctx is done. In the latter case, it may be called again.

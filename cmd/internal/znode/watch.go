@@ -48,6 +48,7 @@ func newWatch(a *cli.App) *cobra.Command {
 PATH does not have to exist, and a glob pattern also matches znodes that are created later. After an
 outage, watch prints a "gap" event and then reports the differences as events marked "synthetic".
 Rapid changes may be merged into one event marked "coalesced". The final state is always reported.
+A change that the servers do not announce, such as a repaired ACL, has both marks.
 'zooctl tail' is short for watch --values.
 
 Only one CMD runs at a time. Each run receives the changes since the previous run as JSON lines on
