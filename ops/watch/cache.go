@@ -149,6 +149,7 @@ func (w *Watcher) ensureCached(path string) *cacheEntry {
 func (w *Watcher) removeFromCache(path string) {
 	delete(w.nodes, path)
 	delete(w.denied, path)
+	delete(w.miscounted, path)
 	if up := w.cachedParent(path); up != nil {
 		delete(up.cachedChildren, ops.Base(path))
 		up.countChild(-1)

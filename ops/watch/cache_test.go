@@ -75,14 +75,28 @@ func TestUnreadableParentIsCachedBeforeItsChild(t *testing.T) {
 	r.write("create-hidden /r/a", "create /r/a/b")
 	assert.Equal(t, []string{"denied /r/a", "created /r/a/b"}, w.drain(), "events of the creation")
 
-	// A State omits the parent, because it has never been read.
-	w = open(t, r.proxy, watch.Options{Paths: []string{"/r"}, Recursive: true, Values: true, State: w.State()})
+	// The State of an older release omits the parent, because it has never been read.
+	state := w.State()
+	state.Znodes = slices.DeleteFunc(state.Znodes, func(m watch.Memory) bool { return m.Path == "/r/a" })
+	w = open(t, r.proxy, watch.Options{Paths: []string{"/r"}, Recursive: true, Values: true, State: state})
 	w.expect("gap ", "denied /r/a synthetic")
 
 	r.permit("/r/a", wire.PermAll)
 	assert.Equal(t, []string{"created /r/a"}, w.step(true), "events of the repair")
 	parent, _ := w.Get("/r/a")
 	assert.Equal(t, int32(1), parent.Stat.NumChildren, "number of children of /r/a")
+}
+
+func TestDeletionOfAZnodeThatWasNeverReadableIsReportedAfterARestart(t *testing.T) {
+	t.Parallel()
+	r := newRace(t, false)
+	r.write("create-hidden /r/a", "create-hidden /r/b")
+	state := r.watchTree().State()
+	state.Rest = nil
+
+	r.write("rm /r/a")
+	w := open(t, r.proxy, watch.Options{Paths: []string{"/r"}, Recursive: true, Values: true, State: state})
+	w.expect("gap ", "deleted /r/a synthetic", "denied /r/b synthetic")
 }
 
 // If a write reveals the repair before a poll does, nothing else would list the znode.

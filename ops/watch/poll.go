@@ -164,6 +164,9 @@ func (w *Watcher) alwaysPolled() map[string]*cacheEntry {
 	if len(w.nodes) <= smallTree {
 		maps.Copy(always, w.nodes)
 	}
+	for p := range w.miscounted {
+		always[p] = w.nodes[p]
+	}
 	for _, p := range w.opts.Paths {
 		always[p] = cmp.Or(w.nodes[p], &cacheEntry{})
 	}

@@ -127,6 +127,9 @@ func (w *Watcher) differsFromCache(path string, f ops.Found) bool {
 	if n == nil || w.denied[path] || !n.isSameZnode(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid {
 		return true
 	}
+	if _, isMiscounted := w.miscounted[path]; isMiscounted && n.stat.NumChildren != f.Stat.NumChildren {
+		return true
+	}
 
 	// ClickHouse Keeper withholds no events of children, and raises Cversion for every write to one.
 	return !w.opts.Recursive && !w.conn.IsClickHouseKeeper() && n.stat.Cversion != f.Stat.Cversion

@@ -169,6 +169,8 @@ func (w *Watcher) filterEvents(events []Event) []Event {
 
 	if w.opts.Recursive && (w.opts.Children || !s.recursive) {
 		events = append(events, w.childrenEvents(events)...)
+		w.recordCounts(events)
+		events = append(events, w.correctCounts()...)
 	}
 
 	kept := events[:0]

@@ -29,13 +29,17 @@ type State struct {
 	Source string `json:"source,omitempty"`
 }
 
-// Memory is the saved state of one znode in a [State].
+// Memory is the saved state of one znode in a [State]. If the znode has never been readable, Stat has only a
+// Version of -1.
 type Memory struct {
 	Path  string   `json:"path"`
 	Stat  ops.Stat `json:"stat"`
 	Data  []byte   `json:"data,omitempty"`
 	Names []string `json:"names,omitempty"` // child names, for a non-recursive watch
 }
+
+// neverRead is the Stat in the Memory of a znode that has never been readable. A built-in znode can have a zero Stat.
+var neverRead = ops.Stat{Version: -1}
 
 // State returns a checkpoint of the Watcher. A Watcher that resumes from it does not repeat events that Next
 // has already returned.
@@ -49,10 +53,10 @@ func (w *Watcher) State() *State {
 
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		n := w.nodes[p]
-		if !n.everRead {
-			continue
-		}
 		m := Memory{Path: p, Stat: n.stat, Data: n.data}
+		if !n.everRead {
+			m.Stat = neverRead
+		}
 		if !w.opts.Recursive {
 			m.Names = slices.Sorted(maps.Keys(n.listedChildren))
 		}
@@ -75,6 +79,10 @@ func (w *Watcher) restore(s *State) error {
 
 		w.restoreAncestors(m.Path)
 		n := w.ensureCached(m.Path)
+		if m.Stat == neverRead {
+			continue
+		}
+
 		n.everRead = true
 		n.stat, n.data = m.Stat, m.Data
 		n.listedChildren = toSet(m.Names)
@@ -90,7 +98,7 @@ func (w *Watcher) restore(s *State) error {
 	return nil
 }
 
-// restoreAncestors caches the ancestors of path that a State omits, because they were never readable.
+// restoreAncestors caches the ancestors of path that were never readable, which the State of an older release omits.
 func (w *Watcher) restoreAncestors(path string) {
 	if parent := ops.Parent(path); w.lacksParent(path) && w.caches(parent) {
 		w.restoreAncestors(parent)

@@ -83,16 +83,17 @@ type Watcher struct {
 	conn          *ops.Conn // the current session
 	tail          *ops.Tail // delivers watch notifications; nil if the watch must be set again
 	nodes         map[string]*cacheEntry
-	denied        map[string]bool // the cached znodes whose last read was denied
-	reportedUpTo  ops.Mark        // every change up to here has been reported, or is covered by a Gap event
-	readUpTo      int64           // nodes may reflect changes up to this zxid, which can be after reportedUpTo
-	loaded        bool            // nodes has been loaded and reflects reportedUpTo
-	batch         []ops.Notice    // taken from tail but not yet processed
-	batchUpTo     ops.Mark        // becomes reportedUpTo once batch is processed
-	deferred      []ops.Notice    // postponed to the next batch; see mustDefer
-	queued        []Event         // returned by the next call to Next
-	initialPaths  []string        // the znodes that Options.Initial has yet to report, oldest first
-	opened        bool            // Open has returned
+	denied        map[string]bool  // the cached znodes whose last read was denied
+	miscounted    map[string]int32 // reported numbers of children that differ from the cache; see recordCounts
+	reportedUpTo  ops.Mark         // every change up to here has been reported, or is covered by a Gap event
+	readUpTo      int64            // nodes may reflect changes up to this zxid, which can be after reportedUpTo
+	loaded        bool             // nodes has been loaded and reflects reportedUpTo
+	batch         []ops.Notice     // taken from tail but not yet processed
+	batchUpTo     ops.Mark         // becomes reportedUpTo once batch is processed
+	deferred      []ops.Notice     // postponed to the next batch; see mustDefer
+	queued        []Event          // returned by the next call to Next
+	initialPaths  []string         // the znodes that Options.Initial has yet to report, oldest first
+	opened        bool             // Open has returned
 	selection     selection
 	debounce      debouncer
 	limits        Limits // set by Follow
@@ -114,7 +115,10 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 		return nil, err
 	}
 
-	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*cacheEntry), denied: make(map[string]bool)}
+	w := &Watcher{dial: dial, opts: opts, selection: selection}
+	w.nodes = make(map[string]*cacheEntry)
+	w.denied = make(map[string]bool)
+	w.miscounted = make(map[string]int32)
 	w.sessions.Dial = w.dialUpToDate
 	w.sessions.OnChange = w.sessionChanged
 	w.sessions.HoldsNothing = true

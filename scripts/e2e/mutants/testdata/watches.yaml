@@ -132,3 +132,10 @@
   new: 'opts.EarlierPzxid = 0'
   package: ./internal/ops/mirror
   test: TestStartDuringAnImport
+
+- promise: A watcher corrects a number of children that includes one that it never cached.
+  file: ops/watch/selection.go
+  old: w.recordCounts(events)
+  new: _ = w
+  package: ./ops/watch/internal/historytest
+  test: TestFollowersPassKnownHistories
