@@ -7,9 +7,9 @@ import (
 )
 
 // A recursive watch derives its Children events from the events of the children, but a Created or Changed event has the
-// servers' count. If a child in that count never enters the cache, because it is short-lived or unreadable, no event
-// reports its deletion. The Watcher therefore remembers each reported count that the cache does not explain, and polls
-// that znode until a read agrees with the cache.
+// servers' count. No later event corrects that count for a child that is short-lived, unreadable or a hidden placeholder.
+// The Watcher therefore remembers each reported count that the cache does not explain, and polls that znode until a
+// read agrees with the cache.
 
 // recordCounts updates w.miscounted with the numbers of children that events report.
 func (w *Watcher) recordCounts(events []Event) {
@@ -22,7 +22,7 @@ func (w *Watcher) recordCounts(events []Event) {
 
 		if e.Stat.NumChildren == z.Stat.NumChildren {
 			delete(w.miscounted, e.Path)
-		} else if w.selection.includes(e) {
+		} else {
 			w.miscounted[e.Path] = e.Stat.NumChildren
 		}
 	}

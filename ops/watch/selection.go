@@ -160,19 +160,25 @@ func (o Options) includes(path string) bool {
 // filterEvents returns the events that the caller asked for. It also adds derived Children events, and
 // removes ignored children from the events' name lists.
 func (w *Watcher) filterEvents(events []Event) []Event {
-	s := &w.selection
 	for i, e := range events {
 		if w.countsHiddenPlaceholder(e.Path, e.Stat) {
 			events[i].Stat.NumChildren--
 		}
 	}
 
-	if w.opts.Recursive && (w.opts.Children || !s.recursive) {
-		events = append(events, w.childrenEvents(events)...)
-		w.recordCounts(events)
-		events = append(events, w.correctCounts()...)
+	derivesChildren := w.opts.Recursive && (w.opts.Children || !w.selection.recursive)
+	if !derivesChildren {
+		return w.selection.filter(events)
 	}
 
+	// Only an event that the caller receives can correct a count.
+	events = w.selection.filter(append(events, w.childrenEvents(events)...))
+	w.recordCounts(events)
+	return append(events, w.correctCounts()...)
+}
+
+// filter returns the included events, without the names of ignored children. It reuses the slice.
+func (s *selection) filter(events []Event) []Event {
 	kept := events[:0]
 	for _, e := range events {
 		names := len(e.Added) + len(e.Removed)
