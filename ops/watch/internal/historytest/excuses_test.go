@@ -32,11 +32,11 @@ func (f *waitFollower) matchMayBeWithheld(t tree) bool {
 	return false
 }
 
-// shortLivedZnodeMayBeOutOfOrder excuses the order of a znode that was gone before it could be read. If its events
-// arrive after a batch has begun, they may be reported after the parent's deletion. Postponing such znodes would flood
-// a slow link.
+// shortLivedZnodeMayBeOutOfOrder excuses the order of a znode that was gone before it could be read. It may be reported
+// outside its parent's lifetime if its events arrive after a batch has begun, or if the servers withhold the parent's.
+// Postponing such znodes would flood a slow link.
 func (r *run) shortLivedZnodeMayBeOutOfOrder(e watch.Event) bool {
-	return wasNeverRead(e) && r.eventsMayArriveDuringReads()
+	return wasNeverRead(e) && (r.eventsMayArriveDuringReads() || r.everHidden[ops.Parent(e.Path)])
 }
 
 // mergeMayDropEarlierDeletions excuses a deletion that precedes a child's. [watch.Merge] keeps only the child's last
