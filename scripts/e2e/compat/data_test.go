@@ -44,9 +44,7 @@ func checkData(t *testing.T, r release) {
 	}
 
 	want, got := splitByCommand(readFile(t, r.file("data.txt"))), splitByCommand(string(out))
-	if r == "554a660" {
-		omitEmptyContainers(t, want)
-	}
+	omitEmptyContainers(t, want)
 	for i, w := range want {
 		if i >= len(got) {
 			t.Errorf("read.sh ran %d commands, want %d", i, len(want))
@@ -62,14 +60,13 @@ func checkData(t *testing.T, r release) {
 	}
 }
 
-// omitEmptyContainers removes three empty container znodes from the expected output, which was recorded with zooctl at
-// commit 554a660. The server deletes empty containers, so those znodes are gone when this test lists the tree.
+// omitEmptyContainers removes the empty container znodes from the first listing in the expected output. Some releases
+// were recorded before the cluster had deleted them, whereas read.sh waits for that. Its second listing still has them.
 func omitEmptyContainers(t *testing.T, commands [][]string) {
 	t.Helper()
 	i := slices.IndexFunc(commands, func(lines []string) bool { return strings.HasPrefix(lines[0], "$ zooctl get -o json ") })
 	require.NotEqual(t, -1, i, "index of the znode listing in data.txt")
 	for _, path := range []string{"/lock", "/semaphore", "/semaphore/leases"} {
-		require.Contains(t, commands[i][0], " "+path+" ", "recorded znode listing")
 		commands[i][0] = strings.Replace(commands[i][0], " "+path+" ", " ", 1)
 		commands[i] = slices.DeleteFunc(commands[i], func(line string) bool { return strings.HasPrefix(line, `{"path":"`+path+`",`) })
 	}

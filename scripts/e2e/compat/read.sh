@@ -241,9 +241,8 @@ run zooctl cluster ls
 zooctl cluster up kept >/dev/null || exit
 run zooctl cluster env kept
 eval "$(zooctl cluster env kept)"
-if ! since 5b216d0; then # the first release left empty containers, which the cluster deletes within seconds
-  for path in /lock /semaphore; do zooctl wait "$path" --gone -w 1m >/dev/null; done
-fi
+# Some recordings have empty containers, which the cluster deletes within seconds.
+for path in /lock /semaphore; do zooctl wait "$path" --gone -w 1m >/dev/null; done
 run znodes
 if since 5b216d0; then trees; fi
 if since 272bd949; then single_writes; fi
