@@ -16,15 +16,31 @@ import (
 )
 
 // The test data holds files written by earlier zooctl releases. The script read.sh reads those files with the current
-// build. Its output must match the output recorded with the earlier release, except that JSON may have new fields. The
-// test is not parallel, because the files describe a local cluster with fixed ports.
+// build. Its output must match the output recorded with the earlier release, except that JSON may have new fields.
 func TestCurrentBuildReadsDataWrittenByEarlierReleases(t *testing.T) {
-	for _, r := range releases(t) {
-		t.Run(string(r), func(t *testing.T) { checkData(t, r) })
+	all := releases(t)
+
+	// The files describe a local cluster with fixed ports, so releases can run in parallel only on separate networks.
+	inOwnNetwork := func(program string) []string {
+		return []string{"unshare", "--map-root-user", "--net", "sh", "-c", `ip link set lo up && exec "$0"`, program}
+	}
+	probe := inOwnNetwork("true")
+	hasNamespaces := exec.Command(probe[0], probe[1:]...).Run() == nil
+
+	for _, r := range all {
+		t.Run(string(r), func(t *testing.T) {
+			argv := []string{"./read.sh"}
+			if hasNamespaces {
+				t.Parallel()
+				argv = inOwnNetwork("./read.sh")
+			}
+			checkData(t, r, argv)
+		})
 	}
 }
 
-func checkData(t *testing.T, r release) {
+// checkData unpacks the data of r, runs read.sh with the command line argv, and checks its output.
+func checkData(t *testing.T, r release, argv []string) {
 	home, err := os.MkdirTemp("", "zh-") // t.TempDir would be too long for a Unix socket path
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
@@ -34,7 +50,7 @@ func checkData(t *testing.T, r release) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	read := exec.CommandContext(ctx, "./read.sh")
+	read := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	read.Env = append(os.Environ(), "RELEASES="+releasesUpTo(t, r), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
 	var stderr strings.Builder
 	read.Stderr = &stderr
