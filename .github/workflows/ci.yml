@@ -19,7 +19,7 @@ jobs:
       matrix:
         # Together, these jobs run the same targets as .ci/run.
         include:
-          - { name: Lint and tests, cache: tests, targets: lint test test-slow test-timed }
+          - { name: Lint and tests, cache: tests, targets: lint test test-timed }
           - { name: Race detector, cache: race, targets: race }
           - { name: Apache ZooKeeper, cache: apache, targets: apache-sample }
           - { name: ClickHouse Keeper, cache: keeper, targets: clickhouse-sample }

@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.." || exit
 # take at most 45 minutes on two cores with a warm cache. Each group needs a target that records its tests with
 # scripts/ci/gotest, because count.sh fails if no test has passed.
 nightly_groups='
-tiers        test-timed test-old-ensemble test test-slow
+tiers        test-timed test-old-ensemble test
 scripts      test-shell test-inputs histories
 watches      watch-histories
 keeper       test-clickhouse
@@ -48,11 +48,12 @@ mkdir -p "$ZOOCTL_TEST_RECORDS"
 summary=$ZOOCTL_TEST_RECORDS/summary
 
 # part runs a target. The output is buffered, so that parallel targets do not interleave.
+# 'make test' also runs the slow tier here, so that each package is linked only once for both.
 part() {
   local log=$ZOOCTL_TEST_RECORDS/$1.log result=passed took
   local TIMEFORMAT='%0R s, processor time %0U + %0S s'
   echo "=== $1 starts"
-  took=$({ time nice -n "${niceness:-0}" make "$1" >"$log" 2>&1; } 2>&1) || result=FAILED
+  took=$({ time nice -n "${niceness:-0}" make "$1" tiers=fast,slow >"$log" 2>&1; } 2>&1) || result=FAILED
   cat "$log"
   echo "=== $1 $result: $took" | tee -a "$summary"
   [ "$result" = passed ]
@@ -61,30 +62,25 @@ part() {
 each_change() {
   part lint
   part test
-  part test-slow
   part test-timed
 
   # This check runs at low priority, on the CPU time that the following tests leave unused.
   niceness=19 part cross &
-  # These targets need little CPU time.
+  # These targets mostly wait. compat is among them because its recorded clusters get their own networks.
   (
     niceness=10 part packages &
-    part clickhouse-sample
     part test-default-flags &
+    part clickhouse-sample
     part test-client-suites &
+    part compat &
     part stalls &
     part wrappers
-    wait
-  )
-  # The recorded cluster of compat has fixed ports that another test could take, but fleet has its own networks.
-  (
     part fleet &
-    part compat
+    part fixtures
     wait
   )
   (
     part race &
-    part fixtures
     part macos
     part windows
     wait
