@@ -9,7 +9,7 @@ export CGO_ENABLED ?= 0
 # Tests, vet and releases compile with the same flags, so they share the build cache. 'lint' runs vet.
 # The linker would discard the debugging information, which takes time to compile. Stack traces do not need it.
 export GOFLAGS ?= -trimpath -vet=off -gcflags=all=-dwarf=false
-# Every target except 'test', 'test-slow', 'test-timed' and 'race' runs all tiers.
+# Every target except 'test', 'test-slow', 'test-timed', 'test-inputs' and 'race' runs all tiers.
 export ZOOCTL_TEST_TIER := all
 # With CDPATH, cd prints the directory and may choose another one.
 unexport CDPATH

@@ -96,7 +96,7 @@ func brokenRule(pkg, imp string) string {
 func productImports(t *testing.T) map[string][]string {
 	t.Helper()
 	testinput.Packages(t)
-	out, err := exec.Command(testkind.Program(t, "go"), "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, module+"...").Output()
+	out, err := exec.Command(testkind.Program(t, "go"), "list", "-buildvcs=false", "-f", `{{.ImportPath}} {{join .Imports " "}}`, module+"...").Output()
 	require.NoError(t, err)
 	imports := map[string][]string{}
 	for line := range strings.Lines(strings.ReplaceAll(string(out), module, "")) {
@@ -111,7 +111,7 @@ func productImports(t *testing.T) map[string][]string {
 // The tests of other projects import these packages, and must keep their environment.
 func TestPublicPackagesDoNotIsolateTheEnvironment(t *testing.T) {
 	testinput.Packages(t)
-	list := exec.Command(testkind.Program(t, "go"), "list", "-deps", "./zooctl", "../localcluster/...", "../ops/...", "../shell/...")
+	list := exec.Command(testkind.Program(t, "go"), "list", "-buildvcs=false", "-deps", "./zooctl", "../localcluster/...", "../ops/...", "../shell/...")
 	out, err := list.Output()
 	require.NoError(t, err, "go list")
 

@@ -33,6 +33,8 @@ func findAll(t *testing.T, file, pattern string) (found []string) {
 func findTests(t *testing.T, args ...string) string {
 	t.Helper()
 	testinput.Packages(t)
+	testinput.Files(t, root+"scripts/e2e/fixtures/testdata", root+"scripts/e2e/mutants/testdata") // they have tests too
+
 	return string(must.Get(exec.Command("./find-tests.sh", args...).Output())(t))
 }
 

@@ -10,12 +10,14 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testinput"
 )
 
 func TestPlaceholderForAStorePasswordIsNamed(t *testing.T) {
 	t.Parallel()
 	const right = "apassword"
 	stores := filepath.ToSlash(must.Get(filepath.Abs("../../../internal/auth/keystore/testdata"))(t))
+	testinput.Files(t, stores)
 
 	for name, c := range map[string]struct {
 		keyStore, keyPassword, trustPassword string

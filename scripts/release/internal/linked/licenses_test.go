@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testinput"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
@@ -48,6 +49,8 @@ func TestModuleWithoutLicenseIsRejected(t *testing.T) {
 
 func TestLicenseLookupFailsIfBinaryWasBuiltWithDifferentModuleVersion(t *testing.T) {
 	testkind.Program(t, "go")
+	testinput.Files(t, "../../../../go.mod", "../../../../go.sum")
+
 	_, err := sourcesOf(&debug.BuildInfo{Deps: []*debug.Module{{Path: "github.com/spf13/cobra", Version: "v0.0.1"}}})
 	assert.ErrorContains(t, err, "cobra v0.0.1", "sourcesOf with a different version of cobra")
 }
