@@ -32,11 +32,23 @@ func (cc *conformanceCluster) createRoot(t *testing.T, c *wiretest.Client) strin
 	return path
 }
 
+// logServersIfFailed shows the servers' logs after a failure, so that an election can be told from a wrong reply.
+func logServersIfFailed(t *testing.T, cluster *localcluster.Cluster) {
+	if !t.Failed() {
+		return
+	}
+	for line, err := range cluster.Logs(t.Context(), []int{1, 2, 3}, false) {
+		t.Log(line, err)
+	}
+}
+
 func TestServerRepliesMatchApacheZooKeeper(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := useTempStateDir(t)
+			tolerateStalls(t)
 			cluster, st := startCluster(t, ctx, localcluster.Spec{Name: "conform", Size: 3, Engine: engine})
+			defer logServersIfFailed(t, cluster)
 			s := &conformanceCluster{engine: engine, servers: st.Servers, cluster: cluster, ctx: ctx}
 
 			// The stat subtest runs first because it expects consecutive zxids. The other subtests leave sessions to

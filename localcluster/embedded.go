@@ -120,6 +120,9 @@ func (in *serverInput) isKnownToPeers() bool {
 	})
 }
 
+// peerTick is the Raft tick of a server process, or 0 for the default. Only tests set it.
+var peerTick time.Duration
+
 // runEmbeddedServer reads the configuration from stdin and runs an embedded server until it fails or is told to stop.
 func runEmbeddedServer(logf func(string, ...any)) error {
 	var in serverInput
@@ -153,6 +156,7 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 		Links:             in.Links,
 		OnMessage:         func(line string) { logf("%s", line) },
 		TickTime:          in.Tick,
+		PeerTick:          peerTick,
 		SuperDigest:       in.Super,
 		SkipACL:           in.SkipACL,
 		NoSync:            in.NoSync,

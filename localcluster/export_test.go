@@ -5,7 +5,10 @@ import (
 	"path/filepath"
 )
 
-var AwaitCommit = awaitCommit
+var (
+	AwaitCommit = awaitCommit
+	PeerTick    = &peerTick
+)
 
 // ApacheServer returns a command that runs Apache ZooKeeper with the configuration file cfg and the given JVM flags. It
 // writes the logging settings to the directory of cfg.

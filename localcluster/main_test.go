@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -23,6 +24,9 @@ import (
 const sessionMillis = int32(testwait.SessionTimeout / time.Millisecond)
 
 func TestMain(m *testing.M) {
+	if exists(patienceMarker()) {
+		*localcluster.PeerTick = patientPeerTick
+	}
 	if code, ok := localcluster.Child(); ok {
 		os.Exit(code)
 	}
@@ -98,6 +102,20 @@ func useTempStateDir(t *testing.T) context.Context {
 		assert.NoError(t, os.RemoveAll(dir))
 	})
 	return ctx
+}
+
+// patientPeerTick lets a leader survive a stall of over two seconds. With the default tick, a stall of half a second
+// can start an election, which closes the connections that have pending writes.
+const patientPeerTick = 100 * time.Millisecond
+
+// patienceMarker returns the file that selects patientPeerTick. Servers inherit only a few environment variables.
+func patienceMarker() string { return filepath.Join(os.Getenv("XDG_STATE_HOME"), "patient-peers") }
+
+// tolerateStalls gives patientPeerTick to the servers in the test's state directory. Use it if the test does not
+// expect an election.
+func tolerateStalls(t *testing.T) {
+	t.Helper()
+	require.NoError(t, os.WriteFile(patienceMarker(), nil, 0o600))
 }
 
 func exists(file string) bool {
