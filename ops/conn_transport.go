@@ -240,6 +240,12 @@ func (z *zkTransport) disconnect() {
 		close(c.changed)
 		c.changed = make(chan struct{})
 		calls = c.takeCalls()
+
+		// A silent server is noticed late, so the outage began with the oldest request that it has not answered.
+		c.outageStart = MonotonicNow()
+		for _, k := range calls {
+			c.outageStart = min(c.outageStart, k.sentAt)
+		}
 	}
 	c.mu.Unlock()
 

@@ -8,10 +8,10 @@
 //	data, stat, err := conn.Get(ctx, "/app/config")
 //
 // [ParseServers] converts a connection string for use in a [Config]. Package ops/watch streams changes, and
-// package recipes implements locks. The guide docs/guides/go.md uses them in a service that survives session
-// expiry.
+// package recipes implements locks. A service uses [Supervise] instead of Dial, which replaces an expired session. The
+// guide docs/guides/go.md builds such a service.
 //
-// Package ops prints nothing and reads no flags or environment variables.
+// Package ops reads no flags or environment variables. It prints nothing, except that Supervise logs by default.
 //
 // # Guarantees
 //

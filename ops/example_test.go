@@ -116,3 +116,35 @@ func ExampleConn_Update() {
 	fmt.Println("version", stat.Version, "has", stat.DataLength, "bytes")
 	// Output: version 1 has 9 bytes
 }
+
+// Supervise runs the parts of a service on one session, and restarts each part that fails.
+func ExampleSupervise() {
+	ctx, shutDown := context.WithCancel(context.Background()) // a real program would call signal.NotifyContext
+	defer shutDown()
+	sandbox, stop := clustertest.Sandbox()
+	defer stop()
+
+	// This task fails until the other one has run.
+	greet := func(ctx context.Context, c *ops.Conn) error {
+		name, _, err := c.Get(ctx, "/name")
+		if err != nil {
+			return err
+		}
+		fmt.Println("hello,", string(name))
+		shutDown()
+		return nil
+	}
+	publish := func(ctx context.Context, c *ops.Conn) error {
+		if _, err := c.Create(ctx, "/name", []byte("web1"), ops.CreateOptions{Ephemeral: true}); err != nil {
+			return err
+		}
+		<-ctx.Done()
+		return nil
+	}
+
+	cfg := ops.Config{Servers: []string{sandbox.Server()}}
+	fmt.Println(ops.Supervise(ctx, cfg, greet, publish))
+	// Output:
+	// hello, web1
+	// context canceled
+}

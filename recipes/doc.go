@@ -45,8 +45,8 @@
 //
 // # Sharing a connection
 //
-// A service usually keeps one [ops.Conn] for as long as its session lasts. These rules apply to this package and
-// all its subpackages.
+// A service usually keeps one [ops.Conn] for as long as its session lasts; see [ops.Supervise]. These rules apply to
+// this package and all its subpackages.
 //
 //  1. Any number of recipes and goroutines may share a Conn. A lock, claim or membership belongs to the call that
 //     obtained it, not to the session. Calls on one Conn compete as separate clients do, so locks are not
