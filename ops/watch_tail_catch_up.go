@@ -107,6 +107,13 @@ func (c *catchUpTail) ReadAtOnce(ctx context.Context, paths, listPaths, aclPaths
 	return r.cut, acls, cmp.Or(err, r.err)
 }
 
+// Peek reads values and child lists in one multiRead, without taking the pending events.
+func (c *catchUpTail) Peek(ctx context.Context, paths, listPaths []string) (catchup.Cut[Visit], error) {
+	r := &atomicRead{paths: paths, listPaths: listPaths, keepsEvents: true}
+	_, err := c.roundTrip(ctx, []*atomicRead{r}, nil)
+	return r.cut, cmp.Or(err, r.err)
+}
+
 // roundTrip sends reads and then getACL requests in one socket write. Each read records its own result, and an ACL
 // that could not be read is left out. It fails only if the Tail has ended or ctx is done.
 func (c *catchUpTail) roundTrip(ctx context.Context, reads []*atomicRead, aclPaths []string) (acls []*Visit, err error) {
@@ -152,6 +159,7 @@ func (c *catchUpTail) roundTrip(ctx context.Context, reads []*atomicRead, aclPat
 type atomicRead struct {
 	paths, listPaths []string
 	single           bool // use getData instead of multiRead
+	keepsEvents      bool // leave the pending events to Tail.Take
 	chroot           string
 
 	answered bool // cut has taken the pending events, even if err is set
@@ -168,7 +176,7 @@ func (r *atomicRead) request(t *Tail) request {
 	}
 
 	req.onReply = func(code wire.Code) {
-		if replyCodes[code].class == classResult {
+		if replyCodes[code].class == classResult && !r.keepsEvents {
 			r.answered = true
 			r.cut.Changes = t.takeChanges()
 		}

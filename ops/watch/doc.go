@@ -1,5 +1,6 @@
 // Package watch streams changes to znodes, and reports when changes may have been missed. Most programs need
-// only [Changes], which yields an [Event] for each change, or [Wait], which waits for a condition.
+// only [Value], which follows one znode, [Changes], which yields an [Event] for each change, or [Wait], which waits
+// for a condition.
 //
 //	opts := watch.Options{Paths: []string{"/cfg"}, Values: true, Initial: true}
 //	for e, err := range watch.Changes(ctx, cfg, opts) {
@@ -11,7 +12,7 @@
 //		}
 //	}
 //
-// Both functions are built on [Watcher].
+// Changes and Wait are built on [Watcher].
 //
 // A Watcher keeps a cache of the watched znodes. When a server reports a change, the Watcher reads the
 // affected znodes, compares them with the cache, and returns an [Event] for each difference. It guarantees

@@ -58,3 +58,25 @@ func ExampleChanges() {
 	// changed /cfg port=81
 	// context canceled
 }
+
+// The first call tells a service that it has loaded its configuration, even if there is none.
+func ExampleValue() {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Supervise
+	defer stop()
+
+	err := watch.Value(ctx, conn, "/rate", func(data []byte, exists bool) {
+		fmt.Printf("%t %q\n", exists, data)
+		if exists {
+			cancel()
+		} else if _, err := conn.Create(ctx, "/rate", []byte("7"), ops.CreateOptions{Ephemeral: true}); err != nil {
+			log.Fatal(err)
+		}
+	})
+	fmt.Println(err)
+	// Output:
+	// false ""
+	// true "7"
+	// context canceled
+}

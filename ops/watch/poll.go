@@ -103,7 +103,7 @@ func laterOf(a, b time.Time) time.Time {
 	return b
 }
 
-// needsPolls reports whether a change may send no event.
+// needsPolls reports whether the servers may withhold the event of a change, so that only a poll would find it.
 func (w *Watcher) needsPolls() bool { return w.tail.Stays() || len(w.denied) > 0 }
 
 // awaitNotices waits for watch notifications. If the next poll is due first, it polls instead, and returns a

@@ -104,7 +104,7 @@ type batchReader struct {
 	belowNew map[string]bool // cached znodes below one that was recreated
 }
 
-// readBatch reads the znodes of w.batch, which notices holds by path. It returns the latest result for each znode.
+// readBatch reads the znodes of w.batch, and returns the latest result for each. notices is w.batch, indexed by path.
 func (w *Watcher) readBatch(ctx context.Context, notices map[string]ops.Notice) ([]readResult, error) {
 	b := batchReader{
 		Watcher:  w,

@@ -1,5 +1,6 @@
 // Package group implements group membership and service discovery. Most programs need only [Member.Stay], which
-// joins a group, and [List] or [Follow], which report its members. [Gather] waits for a minimum number of them.
+// joins a group, and [List] or [Watch], which report its members. [Follow] reports each change, and [Gather] waits
+// for a minimum number of members.
 //
 // A member is an ephemeral znode named after its ID. It exists while the member's session is alive and its
 // health check succeeds. A member whose znode is deleted rejoins. A member whose ID is in use waits until the

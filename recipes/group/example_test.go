@@ -37,3 +37,33 @@ func Example() {
 	fmt.Println(members[0].ID, string(members[0].Data))
 	// Output: web1 10.0.0.7:8080
 }
+
+// This example follows the addresses of a service, which has no instance at first.
+func ExampleWatch() {
+	ctx, cancel := context.WithCancel(context.Background())
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Supervise
+	defer stop()
+
+	var service sync.WaitGroup
+	defer service.Wait()
+	defer cancel()
+	startService := sync.OnceFunc(func() {
+		me := group.Member{ID: "api1", Data: []byte("10.0.0.8:8080")}
+		service.Go(func() { _ = me.Stay(ctx, conn, "/services/api") })
+	})
+
+	err := group.Watch(ctx, conn, "/services/api", func(members []group.Entry) {
+		fmt.Println(len(members), "members")
+		for _, m := range members {
+			fmt.Println(m.ID, string(m.Data))
+			cancel()
+		}
+		startService()
+	})
+	fmt.Println(err)
+	// Output:
+	// 0 members
+	// 1 members
+	// api1 10.0.0.8:8080
+	// context canceled
+}

@@ -16,6 +16,11 @@ type Change struct {
 	Entry
 }
 
+// watchOptions returns the options for a watch on the members of the group at path.
+func watchOptions(path string) watch.Options {
+	return watch.Options{Paths: []string{path}, Recursive: true, Values: true, NoRotation: true, HidePlaceholders: true}
+}
+
 // Follow yields the current members of the group at path and then every change. When ctx is done, it yields
 // the cause of ctx as a final error. It survives connection loss and session expiry, and then yields the net
 // changes, so a member that joined and left in between is not reported. onMessage receives a message for the
@@ -25,7 +30,10 @@ type Change struct {
 // program uses elsewhere.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(string)) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, NoRotation: true, HidePlaceholders: true, OnMessage: onMessage})
+		opts := watchOptions(path)
+		opts.Initial = true
+		opts.OnMessage = onMessage
+		w, err := watch.Open(ctx, dial, opts)
 		if err != nil {
 			yield(Change{}, err)
 			return

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
 	"github.com/zooctl/zooctl/recipes/counter"
@@ -214,6 +215,22 @@ func followGroup(ctx context.Context, m member) error {
 		m.react()
 	}
 	return nil
+}
+
+func watchGroup(ctx context.Context, m member, c *ops.Conn) error {
+	return group.Watch(ctx, c, root, func(members []group.Entry) {
+		if len(members) > 0 {
+			m.react()
+		}
+	})
+}
+
+func watchValue(ctx context.Context, m member, c *ops.Conn) error {
+	return watch.Value(ctx, c, ops.Join(root, news), func(_ []byte, exists bool) {
+		if exists {
+			m.react()
+		}
+	})
 }
 
 // push opens the queue for each item, as a request handler would.

@@ -157,6 +157,9 @@ var table = []row{
 	{"group.Follow", followGroup, childIsCreated, []budget{
 		{ownSessions, []cost{{4, 14, 6, 2}, {32, 110, 40, 2}}, ""},
 	}},
+	{"group.Watch", calls(watchGroup), childIsCreated, []budget{
+		{anyConn, []cost{{4, 14, 6, 2}, {32, 110, 40, 2}}, ""},
+	}},
 	{"group wait", exits("group wait /r"), childIsCreated, []budget{
 		{noTerminal, []cost{{4, 5, 11, 3}, {32, 40, 75, 3}}, ""},
 		{anyTerminal, []cost{{4, 260, 16, 3}, {32, 2100, 130, 3}}, ""},
@@ -291,6 +294,9 @@ var table = []row{
 	}},
 
 	// Watches
+	{"watch.Value", calls(watchValue), childIsCreated, []budget{
+		{anyConn, []cost{{4, 6, 6, 2}, {32, 40, 40, 2}}, ""},
+	}},
 	{"wait", exits("wait /r/news"), childIsCreated, []budget{
 		{anyStreams, []cost{{4, 14, 11, 3}, {32, 110, 75, 3}}, ""},
 	}},

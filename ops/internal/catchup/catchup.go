@@ -1,4 +1,4 @@
-// Package catchup gives package backup the operations of an ops.Tail that are not part of the public API.
+// Package catchup gives packages backup and watch the operations of an ops.Tail that are not part of the public API.
 //
 // Package ops imports this package, so ops.Visit appears as the type parameter V.
 package catchup
@@ -28,6 +28,9 @@ type Tail[V any] interface {
 	// ReadAtOnce is like Read, but also reads the child lists at listPaths, and fails rather than send more than
 	// one multiRead.
 	ReadAtOnce(ctx context.Context, paths, listPaths, aclPaths []string) (cut Cut[V], acls []*V, err error)
+
+	// Peek is like ReadAtOnce, but leaves the watch events pending. The Cut has no Changes.
+	Peek(ctx context.Context, paths, listPaths []string) (Cut[V], error)
 }
 
 // Cut is the result of one atomic read, with the watch events that arrived before its reply.

@@ -67,6 +67,10 @@ func _() {
 	var _ *bool = &new(ops.CreateOptions).Sequential
 	var _ *bool = &new(ops.CreateOptions).Parents
 	var _ func(ctx context.Context, cfg ops.Config) (*ops.Conn, error) = ops.Dial
+	var _ func(ctx context.Context, cfg ops.Config, tasks ...ops.Task) error = ops.Supervise
+	var _ ops.Task = func(context.Context, *ops.Conn) error { return nil }
+	var _ *time.Duration = &new(ops.Config).StartTimeout
+	var _ *func(string) = &new(ops.Config).OnMessage
 	_ = &ops.ErrBadVersion
 	_ = &ops.ErrFenced
 	_ = &ops.ErrNoAuth
@@ -95,6 +99,7 @@ func _() {
 func _() {
 	const _ = watch.Changed
 	var _ func(ctx context.Context, cfg ops.Config, opts watch.Options) iter.Seq2[watch.Event, error] = watch.Changes
+	var _ func(ctx context.Context, c *ops.Conn, path string, update func(data []byte, exists bool)) error = watch.Value
 	const _ = watch.Created
 	const _ = watch.Deleted
 	const _ = watch.Denied
@@ -189,6 +194,7 @@ func _() {
 	var _ *string = &new(group.Entry).ID
 	var _ *[]byte = &new(group.Entry).Data
 	var _ func(ctx context.Context, dial watch.Dial, path string, onMessage func(string)) iter.Seq2[group.Change, error] = group.Follow
+	var _ func(ctx context.Context, c *ops.Conn, path string, update func([]group.Entry)) error = group.Watch
 	var _ func(ctx context.Context, c *ops.Conn, path string, n int, try bool) (count int, err error) = group.Gather
 	var _ func(ctx context.Context, c *ops.Conn, path string, long bool) ([]group.Entry, error) = group.List
 	var _ group.Member

@@ -1,5 +1,5 @@
 // Package historytest runs random histories of transactions and faults against the followers of znodes: watches,
-// mirrors, waits and groups. Whenever a follower is idle, it must agree with a model of the servers' tree.
+// mirrors, waits, groups and values. Whenever a follower is idle, it must agree with a model of the servers' tree.
 //
 // A follower runs unchanged in a [testing/synctest] bubble, where time is simulated and the test is the network. The
 // test carries each request to a real server itself, one at a time. A history can therefore put a write between any two

@@ -1,6 +1,7 @@
 package historytest
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/zk/zpath"
@@ -30,6 +31,12 @@ func (f *waitFollower) matchMayBeWithheld(t tree) bool {
 		}
 	}
 	return false
+}
+
+// memberMayBeWithheld excuses a list of members that has never existed. The servers withhold the events of an
+// unreadable member, so the list can have a member that has left, or lack one that has joined.
+func memberMayBeWithheld(t tree) bool {
+	return slices.ContainsFunc(t.matching(root+"/*"), func(member string) bool { return t[member].hidden })
 }
 
 // shortLivedZnodeMayBeOutOfOrder excuses the order of a znode that was gone before it could be read. It may be reported

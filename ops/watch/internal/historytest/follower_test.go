@@ -43,7 +43,10 @@ var followers = map[string]func(*run) follower{
 	"wait-once":       waitOf(waitSpec{targets: []string{"/t/*"}, condition: "value=1", once: true}),
 	"wait-stable":     waitOf(waitSpec{targets: []string{"/t/a"}, condition: "value=1", stable: stableTime}),
 
-	"group": newGroupFollower,
+	"group":       newGroupFollower,
+	"group-watch": taskOf(memberList),
+	"value":       taskOf(valueOf("/t/a")),
+	"value-root":  taskOf(valueOf("/t")),
 }
 
 // splitTargets converts the model's paths and patterns to the follower's.

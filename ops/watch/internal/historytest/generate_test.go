@@ -1,6 +1,7 @@
 package historytest
 
 import (
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -63,8 +64,14 @@ func generate(seed int) history {
 		g.add(g.pick(g.moves...))
 	}
 
+	// A storm would exceed the documented patience of a wait.
+	follower := g.pick(slices.Sorted(maps.Keys(followers))...)
+	if follower == "group-watch" && g.IntN(3) > 0 {
+		g.addStorm()
+	}
+
 	return history{
-		follower: g.pick(slices.Sorted(maps.Keys(followers))...),
+		follower: follower,
 		chroot:   g.pick("", "parent", "root"),
 		debounce: g.pick("", "", "pause", "pause", "settle"),
 		steps:    g.steps,
@@ -144,6 +151,28 @@ func (g *generator) addRelay() {
 		}
 		g.add(g.pick("serve", "serve", "catch-up"))
 		from, to = to, from
+	}
+}
+
+// addStorm changes the root's children so often that the follower may never catch up.
+func (g *generator) addStorm() {
+	g.add("catch-up")
+
+	member := root + "/m0"
+	requests := 1 + g.IntN(4)
+	for round := range 10 + g.IntN(30) {
+		value := []string{"0", "1", "other"}[round%3]
+		switch g.IntN(4) {
+		case 0:
+			successor := fmt.Sprint(root, "/m", round+1)
+			g.write(edit{verb: "rm", path: member}, edit{"put", successor, value})
+			member = successor
+		case 1:
+			g.write(g.edit(g.path()), edit{"put", member, value})
+		default:
+			g.write(edit{"put", root + "/a", value}, edit{"put", root + "/b", value})
+		}
+		g.steps = append(g.steps, step{action: "serve", count: 1 + g.IntN(requests)})
 	}
 }
 

@@ -139,3 +139,38 @@
   new: _ = w
   package: ./ops/watch/internal/historytest
   test: TestFollowersPassKnownHistories
+
+- promise: A list of members never shows half of a transaction.
+  file: ops/watch/lists.go
+  old: 'case !l.isBehind():'
+  new: 'case true:'
+  package: ./ops/watch/internal/historytest
+  test: TestFollowersPassKnownHistories
+
+- promise: A list that is read during constant changes has no value that was written after its listing.
+  file: ops/watch/lists_read.go
+  old: s.Stat.Mzxid <= cut.Zxid
+  new: s.Stat.Mzxid > 0
+  package: ./ops/watch/internal/historytest
+  test: TestFollowersPassKnownHistories
+
+- promise: A list that is read during constant changes has no stale value from the cache.
+  file: ops/watch/lists_read.go
+  old: ' && !l.mayBeStale(path)'
+  new: ''
+  package: ./ops/watch/internal/historytest
+  test: TestFollowersPassKnownHistories
+
+- promise: A list does not omit the successor in a handover that is too fast to read.
+  file: ops/watch/lists.go
+  old: (len(read.list) < l.lastLength && read.listed >= l.lastLength)
+  new: 'false'
+  package: ./recipes/internal/simtest
+  test: TestGroupWatchShowsNoHalfOfHandoversThatAreTooFastToRead
+
+- promise: A value follows a restore that its session has survived.
+  file: ops/watch/value.go
+  old: connectionChanged := v.conn.Changed()
+  new: var connectionChanged chan struct{}
+  package: ./scripts/examples/service
+  test: TestServiceFollowsARestoreFromABackup
