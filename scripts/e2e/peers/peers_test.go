@@ -96,6 +96,7 @@ func TestLocksAndOtherRecipesCanBeSharedWithCuratorAndKazoo(t *testing.T) {
 	t.Run("contention", func(t *testing.T) { checkLockContention(t, engines, classes) })
 	t.Run("permits and leadership", func(t *testing.T) { checkSemaphoreAndElectionWithCurator(t, engines, classes) })
 	t.Run("barriers, groups and counters", func(t *testing.T) { checkBarriersGroupsAndCounters(t, engines, classes) })
+	t.Run("service discovery", func(t *testing.T) { checkServiceDiscoveryWithCurator(t, apache, classes) })
 	t.Run("status", func(t *testing.T) { checkStatusOfAllLibraries(t, apache, classes) })
 }
 
