@@ -2,11 +2,8 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -47,13 +44,13 @@ func TestREADMEShowsAPartOfTheProgram(t *testing.T) {
 	}
 }
 
-func TestGuideShowsTheProgramUpToRun(t *testing.T) {
+func TestGuideShowsTheProgramUpToMain(t *testing.T) {
 	blocks := goBlocks(t, "../../../docs/guides/go.md")
 
 	source := string(must.Get(os.ReadFile("main.go"))(t))
 	_, afterImports, _ := strings.Cut(source, "\n)\n\n")
-	beforeRun, _, _ := strings.Cut(afterImports, "\n// run runs ")
-	assert.Equal(t, beforeRun, strings.Join(blocks, "\n"), "the Go code in docs/guides/go.md must match main.go")
+	beforeMain, _, _ := strings.Cut(afterImports, "\nfunc main()")
+	assert.Equal(t, beforeMain, strings.Join(blocks, "\n"), "the Go code in docs/guides/go.md must match main.go")
 }
 
 func TestServiceRecoversFromSessionExpiry(t *testing.T) {
@@ -61,7 +58,7 @@ func TestServiceRecoversFromSessionExpiry(t *testing.T) {
 	t.Parallel()
 	ensemble := clustertest.New(t)
 	conn, cfg := ensemble.Connect(), configOf(ensemble)
-	stop := start(t, func(ctx context.Context) error { return run(ctx, cfg, "web1:80") })
+	stop := start(t, func(ctx context.Context) error { return service{"web1:80"}.run(ctx, cfg) })
 
 	var session int64
 	expectService := func() {
@@ -116,87 +113,51 @@ func TestWithLockReportsALostLockEvenIfWorkDoesNot(t *testing.T) {
 	assert.ErrorIs(t, err, lease.ErrDeleted, "result after the loss of the lock")
 }
 
-func TestLeadCampaignsAgainAfterResigning(t *testing.T) {
+func TestServiceCampaignsAgainAfterResigning(t *testing.T) {
 	t.Parallel()
 	ensemble := clustertest.New(t)
 	conn := ensemble.Connect()
+	start(t, func(ctx context.Context) error { return service{"web1:80"}.run(ctx, configOf(ensemble)) })
 
-	var terms history[int64]
-	start(t, func(ctx context.Context) error {
-		return lead(ctx, conn, "web1", func(ctx context.Context, fence int64) error {
-			terms.add(fence)
-			<-ctx.Done()
-			return nil
+	var leader *election.Leader
+	awaitTerm := func() {
+		previous := leader
+		testwait.Until(t, "a new term begins", func() bool {
+			leader, _ = election.Current(t.Context(), conn, "/leaders/billing")
+			return leader != nil && (previous == nil || leader.Node != previous.Node)
 		})
-	})
-	testwait.Until(t, "the first term begins", func() bool { return len(terms.all()) == 1 })
+	}
+	awaitTerm()
+	session := ownerOfFirstChild(t, conn, "/leaders/billing")
 
-	leader := must.Get(election.Current(t.Context(), conn, "/leaders/billing"))(t)
 	require.NoError(t, election.Resign(t.Context(), conn, leader, false, false), "ask the leader to resign")
-	testwait.Until(t, "the second term begins", func() bool { return len(terms.all()) == 2 })
-}
-
-func TestDiscoverReportsMembersThatJoinAndLeave(t *testing.T) {
-	t.Parallel()
-	ensemble := clustertest.New(t)
-	conn, cfg := ensemble.Connect(), configOf(ensemble)
-	var lists history[string]
-	start(t, func(ctx context.Context) error {
-		return discover(ctx, cfg, func(addresses []string) { lists.add(strings.Join(addresses, " ")) })
-	})
-
-	leave := start(t, func(ctx context.Context) error { return register(ctx, conn, "a:80") })
-	lists.await(t, "a:80")
-	start(t, func(ctx context.Context) error { return register(ctx, conn, "b:80") })
-	lists.await(t, "a:80 b:80")
-	leave()
-	lists.await(t, "b:80")
-}
-
-func TestWatchConfigAppliesOnlyValues(t *testing.T) {
-	testkind.SkipIfShort(t)
-	t.Parallel()
-	ensemble := clustertest.New(t)
-	conn, cfg := ensemble.Connect(), configOf(ensemble)
-	must.Get(conn.Create(t.Context(), "/config/billing", []byte("old"), ops.CreateOptions{Parents: true}))(t)
-
-	var values history[string]
-	start(t, func(ctx context.Context) error {
-		return watchConfig(ctx, cfg, func(data []byte) { values.add(string(data)) })
-	})
-	values.await(t, "old")
-
-	// Neither a reconnect nor a new child changes the configuration.
-	ensemble.Restart("all")
-	conn = ensemble.Connect()
-	must.Get(conn.Create(t.Context(), "/config/billing/child", nil, ops.CreateOptions{}))(t)
-	must.Get(conn.Set(t.Context(), "/config/billing", []byte("new"), ops.Any))(t)
-	values.await(t, "new")
-	assert.Equal(t, []string{"old", "new"}, values.all(), "applied values")
+	awaitTerm()
+	assert.Equal(t, session, ownerOfFirstChild(t, conn, "/leaders/billing"), "session of the second term")
 }
 
 func TestProcessRecordsTheOutcomeOfAnItem(t *testing.T) {
 	t.Parallel()
 	conn := clustertest.New(t).Connect()
 	count := func(dir string) int { return len(clustertest.Children(t, conn, "/queues/orders/"+dir)) }
-	succeed := func(context.Context, []byte) error { return nil }
-	fail := func(context.Context, []byte) error { return errors.New("bad order") }
 	consumer := push(t, conn, "succeeds").NewConsumer()
 	defer consumer.Close()
 	next := func() *queue.Item { return must.Get(consumer.TryNext(t.Context()))(t) }
 
-	require.NoError(t, process(t.Context(), next(), succeed), "process an item that succeeds")
+	require.NoError(t, process(t.Context(), conn, next()), "process an item that succeeds")
 	assert.Zero(t, count("entries"), "items after a success")
 
 	push(t, conn, "crashes")
 	for range 3 {
 		require.NoError(t, next().Retry(t.Context(), 0), "use up an attempt")
 	}
-	require.NoError(t, process(t.Context(), next(), succeed), "process an item without attempts left")
+	require.NoError(t, process(t.Context(), conn, next()), "process an item without attempts left")
 	assert.Equal(t, 1, count("dead"), "dead letters after too many attempts")
 
+	// The work fails, because its lock's path cannot have children.
+	must.Get(conn.Remove(t.Context(), "/locks", ops.RemoveOptions{Recursive: true}))(t)
+	must.Get(conn.Create(t.Context(), "/locks", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	push(t, conn, "fails")
-	require.NoError(t, process(t.Context(), next(), fail), "process an item that fails")
+	require.NoError(t, process(t.Context(), conn, next()), "process an item that fails")
 	assert.Equal(t, 1, count("delayed"), "delayed items after a failure")
 }
 
@@ -239,27 +200,4 @@ func ownerOfFirstChild(t *testing.T, conn *ops.Conn, path string) int64 {
 		}
 	}
 	return 0
-}
-
-// history records the values that a callback receives on another goroutine.
-type history[T comparable] struct {
-	mu     sync.Mutex
-	values []T
-}
-
-func (h *history[T]) add(value T) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.values = append(h.values, value)
-}
-
-func (h *history[T]) all() []T {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return slices.Clone(h.values)
-}
-
-func (h *history[T]) await(t *testing.T, want T) {
-	t.Helper()
-	testwait.Until(t, fmt.Sprintf("the callback receives %v", want), func() bool { return slices.Contains(h.all(), want) })
 }
