@@ -20,10 +20,12 @@ const maxListDelay = 2 * time.Second
 
 // Lists yields the children of the Watcher's only path, sorted by name, at once and after each change. It stops after an
 // error, which is one that [Watcher.Next] would return, or says that the path or a child may not be read. The Watcher
-// must be recursive and have values, and must not be used in any other way.
+// must be recursive and have values, and must not be used in any other way. The caller must not modify a list.
 //
 // Each list is a state that the servers have had. The exception is a child that changes before it can be read. If every
-// state has such a child for two seconds, a list has that child's later value, or omits the child if it is gone.
+// state has such a child for two seconds, a list has that child's later value, or omits the child if it is gone. If
+// that list could be half of a handover, and has no other news, it is withheld for a session timeout. An empty list is
+// always exact.
 //
 // Most programs should use Watch in package recipes/group instead.
 func (w *Watcher) Lists(ctx context.Context) iter.Seq2[[]Znode, error] {
@@ -42,10 +44,10 @@ func (w *Watcher) Lists(ctx context.Context) iter.Seq2[[]Znode, error] {
 type lister struct {
 	*Watcher
 
-	parent     string
-	isDue      bool            // the latest list may differ from the cache
-	lastLength int             // of the latest list
-	changed    map[string]bool // the children that have recently been created or written
+	parent  string
+	latest  []Znode
+	isDue   bool            // latest may differ from the cache
+	changed map[string]bool // the children that have recently been created or written
 
 	doubtful      int // consecutive batches after which a list was due, but the cache was behind
 	doubtfulSince time.Time
@@ -56,7 +58,7 @@ func (l *lister) next(ctx context.Context) ([]Znode, error) {
 	for ctx.Err() == nil {
 		list, isConfirmed, err := l.confirm(ctx)
 		if isConfirmed {
-			l.lastLength = len(list)
+			l.latest = list
 			l.doubtful = 0
 			clear(l.changed)
 			return list, nil
@@ -159,7 +161,23 @@ func (l *lister) confirmByReading(ctx context.Context) (list []Znode, isConfirme
 		return read.list, true, nil
 	}
 
-	// Omitting the successor in a handover would show half of it. The previous list is closer to the truth.
-	mayBeHandover := len(read.list) == 0 || (len(read.list) < l.lastLength && read.listed >= l.lastLength)
-	return read.list, !mayBeHandover && time.Since(l.doubtfulSince) >= maxListDelay, nil
+	// The previous list is closer to the truth than half of a handover. It may be as stale as the entry of a member
+	// that has crashed.
+	delay := maxListDelay
+	if l.mayBeHandover(read) {
+		delay = l.conn.SessionTimeout()
+	}
+	return read.list, len(read.list) > 0 && time.Since(l.doubtfulSince) >= delay, nil
+}
+
+// mayBeHandover reports whether the only news in read is that children have left, and the omitted ones may have
+// replaced them.
+func (l *lister) mayBeHandover(read listRead) bool {
+	known := make(map[string]int64, len(l.latest))
+	for _, z := range l.latest {
+		known[z.Path] = z.Stat.Mzxid
+	}
+
+	hasNews := slices.ContainsFunc(read.list, func(z Znode) bool { return known[z.Path] != z.Stat.Mzxid })
+	return !hasNews && read.listed >= len(l.latest)
 }

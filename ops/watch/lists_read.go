@@ -38,6 +38,9 @@ func (l *lister) readList(ctx context.Context) (read listRead, err error) {
 			break
 		}
 	}
+
+	// A list must not go back in time after a reconnect.
+	l.readUpTo = l.conn.Seen()
 	return read, err
 }
 
@@ -97,9 +100,6 @@ func (l *lister) readListOnce(ctx context.Context) (listRead, error) {
 			read.list = append(read.list, z)
 		}
 	}
-
-	// A list must not go back in time after a reconnect.
-	l.readUpTo = l.conn.Seen()
 	return read, nil
 }
 
@@ -114,11 +114,15 @@ func (l *lister) readListing(ctx context.Context) (catchup.Cut[ops.Visit], error
 	}
 
 	// This also serves if the request above was too large or was throttled.
-	found, err := l.tail.Read(ctx, parent, ops.Want{Children: true})
+	before := l.conn.Seen()
+	found, err := l.tail.Read(ctx, parent, ops.Want{Stat: true, Children: true})
 	if err != nil {
 		return catchup.Cut[ops.Visit]{}, err
 	}
-	return catchup.Cut[ops.Visit]{Zxid: l.conn.Seen(), Lists: []*ops.Visit{{Path: l.parent, Found: found[0]}}}, nil
+
+	// The listing's own zxid is unknown. A lower one only makes a later read count as inexact.
+	zxid := max(before, found[0].Stat.Pzxid)
+	return catchup.Cut[ops.Visit]{Zxid: zxid, Lists: []*ops.Visit{{Path: l.parent, Found: found[0]}}}, nil
 }
 
 // mayBeStale reports whether the znode at path may have changed since it was cached.

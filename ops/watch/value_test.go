@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
@@ -49,7 +50,7 @@ func TestValueDoesNotRepeatAValueAfterAReconnect(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	values := make(chan string, 10)
-	done := make(chan error)
+	done := make(chan error, 1)
 	go func() {
 		defer close(values)
 		done <- watch.Value(ctx, c, "/v", func(data []byte, _ bool) { values <- string(data) })
@@ -59,7 +60,7 @@ func TestValueDoesNotRepeatAValueAfterAReconnect(t *testing.T) {
 	// The write must follow the read that follows the reconnect.
 	isReading, answer := proxy.Catch(wire.OpGetData)
 	proxy.Sever()
-	<-isReading
+	testwait.Until(t, "Value reads again", func() bool { return await.IsClosed(isReading) })
 	answer()
 	must.Get(c.Stat(ctx, "/v"))(t)
 	must.Get(writer.Set(ctx, "/v", []byte("2"), ops.Any))(t)

@@ -109,17 +109,17 @@ func TestGroupWatchShowsNoHalfOfHandoversThatAreTooFastToRead(t *testing.T) {
 	})
 }
 
-func TestGroupWatchReportsANewMemberAmongHandoversThatAreTooFastToRead(t *testing.T) {
+func TestGroupWatchReportsOtherChangesAmongHandoversThatAreTooFastToRead(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
-		lists := listsDuringChanges(ctx, w, []string{"m0", "stable"}, func(n int) []ops.Op {
+		lists := listsDuringChanges(ctx, w, []string{"m0", "old"}, func(n int) []ops.Op {
 			if n == changeCount/10 {
-				return append(handOver(n-1, n), join("new"))
+				return append(handOver(n-1, n), ops.DeleteOp("/g/old", ops.Any), join("new"))
 			}
 			return handOver(n-1, n)
 		})
 
-		if ids := idsOf(lists[len(lists)-1]); !slices.Contains(ids, "new") {
-			w.Failf("the last list has the members %q, want the new one among them", ids)
+		if ids := idsOf(lists[len(lists)-1]); !slices.Equal(ids, []string{"new"}) {
+			w.Failf("the last list has the members %q, want only the one that can be read", ids)
 		}
 	})
 }

@@ -163,8 +163,8 @@
 
 - promise: A list does not omit the successor in a handover that is too fast to read.
   file: ops/watch/lists.go
-  old: (len(read.list) < l.lastLength && read.listed >= l.lastLength)
-  new: 'false'
+  old: if l.mayBeHandover(read) {
+  new: if false {
   package: ./recipes/internal/simtest
   test: TestGroupWatchShowsNoHalfOfHandoversThatAreTooFastToRead
 
