@@ -135,7 +135,7 @@ type Conn struct {
 	mu               sync.Mutex
 	liveTransport    *zkTransport  // nil while disconnected
 	changed          chan struct{} // closed and replaced when the connection state changes
-	outageStart      time.Duration // MonotonicNow when the latest connection stopped answering
+	outageStart      time.Duration // MonotonicNow when the servers last stopped answering, or 0
 	pendingCalls     map[int32]*call
 	nextServer       int // index of the next server to try, modulo the number of servers
 	session          wire.ConnectResponse

@@ -240,12 +240,7 @@ func (z *zkTransport) disconnect() {
 		close(c.changed)
 		c.changed = make(chan struct{})
 		calls = c.takeCalls()
-
-		// A silent server is noticed late, so the outage began with the oldest request that it has not answered.
-		c.outageStart = MonotonicNow()
-		for _, k := range calls {
-			c.outageStart = min(c.outageStart, k.sentAt)
-		}
+		z.recordOutage(calls)
 	}
 	c.mu.Unlock()
 
@@ -255,6 +250,23 @@ func (z *zkTransport) disconnect() {
 	}
 	for _, k := range calls {
 		k.done <- callOutcome{err: errDisconnected}
+	}
+}
+
+// recordOutage records when the outage began, given the calls that this connection has left unanswered. The caller must
+// hold Conn.mu.
+func (z *zkTransport) recordOutage(unanswered map[int32]*call) {
+	// A connection on which every request has failed did not end the previous outage.
+	c := z.c
+	hasAnswered := !z.lastReply.Load().Time.IsZero()
+	if c.outageStart != 0 && len(unanswered) > 0 && !hasAnswered {
+		return
+	}
+
+	// A silent server is noticed late, so the outage began with the oldest of the requests.
+	c.outageStart = MonotonicNow()
+	for _, k := range unanswered {
+		c.outageStart = min(c.outageStart, k.sentAt)
 	}
 }
 

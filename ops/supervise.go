@@ -32,7 +32,7 @@ type Task func(ctx context.Context, c *Conn) error
 // session expires, or no server is reachable for a session timeout, Supervise cancels all tasks, waits for them, and
 // restarts them on a new session. It reports restarts and outages to cfg.OnMessage, or else to the standard logger.
 //
-// Supervise waits for the first session for cfg.StartTimeout, or indefinitely if that is zero. It fails at once if
+// Supervise waits for the first session as [Dial] does, or indefinitely if cfg.StartTimeout is zero. It fails at once if
 // the settings are wrong, as with a rejected login. After the first session, it retries every error.
 func Supervise(ctx context.Context, cfg Config, tasks ...Task) error {
 	// Silent retries would hide a mistake such as a wrong ACL.
@@ -61,15 +61,30 @@ type supervisor struct {
 
 // dial opens a session for a [session.Loop].
 func (s *supervisor) dial(ctx context.Context, waiting func(error)) (*Conn, error) {
+	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
+
+	// Dial keeps waiting for a server that is down, even if the others have rejected the settings.
+	isFirst := !s.hadSession
+	onOutage := func(why error) {
+		if isFirst && ctx.Err() == nil && IsSettingsError(why) {
+			giveUp(why)
+		} else {
+			waiting(why)
+		}
+	}
+
 	cfg := s.cfg
-	cfg.Starting = callBoth(waiting, cfg.Starting)
-	cfg.NoServer = callBoth(waiting, cfg.NoServer)
+	cfg.Starting = callBoth(onOutage, cfg.Starting)
+	cfg.NoServer = callBoth(onOutage, cfg.NoServer)
 
 	c, err := dialAndLogIn(ctx, cfg)
 	switch {
 	case err == nil:
 		s.hadSession = true
-	case s.hadSession && !errors.Is(err, ErrNoServer):
+	case ctx.Err() != nil:
+		err = context.Cause(ctx)
+	case !isFirst && !errors.Is(err, ErrNoServer):
 		err = fmt.Errorf("%w: %w", ErrNoServer, err) // the loop retries only this error
 	}
 	return c, err

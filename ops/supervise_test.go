@@ -49,6 +49,9 @@ func TestSuperviseFailsOnlyIfTheLoginIsRejected(t *testing.T) {
 	} {
 		err := superviseUntilStart(t, ops.Config{Servers: []string{addr}, Auth: []ops.Auth{test.login}})
 		assert.ErrorIs(t, err, test.want, name)
+
+		err = superviseUntilStart(t, ops.Config{Servers: []string{addr, "127.0.0.1:1"}, Auth: []ops.Auth{test.login}})
+		assert.ErrorIs(t, err, test.want, "%s, while another server is down", name)
 	}
 }
 

@@ -218,6 +218,34 @@ func TestSuperviseCountsAnOutageFromTheFirstUnansweredRequest(t *testing.T) {
 	})
 }
 
+func TestSuperviseEndsAnOutageOnlyForAConnectionThatAnswers(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		// Each process reconnects in the middle of an outage that lasts longer than the session timeout.
+		var answered, unanswered idleTask
+		for name, task := range map[string]*idleTask{"answered": &answered, "unanswered": &unanswered} {
+			s := startSupervised(ctx, w, name, 0, ops.Config{}, task.run)
+			w.Schedule(time.Second, func(ctx context.Context) {
+				c := task.conn.Load()
+				s.Disconnect(4 * time.Second)
+				await.Sleep(ctx, 4*time.Second)
+				for !c.Connected() && await.Sleep(ctx, 10*time.Millisecond) {
+				}
+
+				if task == &unanswered {
+					s.Stall(time.Second)
+				}
+				w.Schedule(0, func(ctx context.Context) { _ = c.Sync(ctx, "/") })
+				await.Sleep(ctx, 100*time.Millisecond)
+				s.Disconnect(time.Minute)
+			})
+		}
+
+		await.Sleep(ctx, sim.SessionTimeout+2*time.Second)
+		answered.expect(w, "after two short outages", 1, true)
+		unanswered.expect(w, "after one long outage", 1, false)
+	})
+}
+
 func TestSuperviseWaitsForTheFirstSessionUnlessItHasAStartTimeout(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		const outage = 10 * time.Minute
