@@ -14,8 +14,8 @@ import (
 // Entry is a member of a group.
 type Entry struct {
 	ID    string
-	Data  []byte    // the member's znode data; [List] sets it only if long is true
-	Since time.Time // when the member joined; [List] sets it only if long is true
+	Data  []byte    // the member's znode data; [List] omits it unless long is true
+	Since time.Time // when the member joined; [List] omits it unless long is true
 }
 
 // List returns the members of the group at path, sorted by ID. If long is set, it also fills in Data and

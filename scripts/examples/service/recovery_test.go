@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -33,7 +34,7 @@ const shortTimeout = 6 * time.Second
 // instance is the service, with watchers that record what they know instead of logging it.
 type instance struct {
 	peers, config atomic.Value // strings; unset until the first call
-	denials       atomic.Int32
+	messages      sync.Map     // a set
 	conn          atomic.Pointer[ops.Conn]
 }
 
@@ -41,9 +42,7 @@ func startInstance(t *testing.T, cfg ops.Config) *instance {
 	i := &instance{}
 	cfg.OnMessage = func(line string) {
 		t.Log(line)
-		if strings.Contains(line, "not authorized") {
-			i.denials.Add(1)
-		}
+		i.messages.Store(line, true)
 	}
 
 	s := service{"web1:80"}
@@ -120,7 +119,8 @@ func TestClaimDoesNotOutliveALongOutage(t *testing.T) {
 	push(t, ensemble.Connect(), "order")
 
 	var claims, failedReleases atomic.Int32
-	isDown := make(chan struct{})
+	outage, beginOutage := context.WithCancel(t.Context())
+	defer beginOutage()
 	consumeOnce := func(ctx context.Context, conn *ops.Conn) error {
 		q, err := queue.Open(conn, queue.Place{Path: "/queues/orders"})
 		if err != nil {
@@ -137,7 +137,7 @@ func TestClaimDoesNotOutliveALongOutage(t *testing.T) {
 			return item.Done(ctx)
 		}
 
-		<-isDown
+		<-outage.Done()
 		err = item.Release(ctx)
 		failedReleases.Add(1)
 		return err
@@ -149,7 +149,7 @@ func TestClaimDoesNotOutliveALongOutage(t *testing.T) {
 	testwait.Until(t, "the item is claimed", func() bool { return claims.Load() == 1 })
 
 	ensemble.Kill()
-	close(isDown)
+	beginOutage()
 	testwait.Until(t, "the task gives up the release", func() bool { return failedReleases.Load() == 1 })
 
 	ensemble.Start()
@@ -223,7 +223,12 @@ func TestServiceReportsAWrongDigestPasswordUntilTheACLsAdmitIt(t *testing.T) {
 	cfg := configOf(ensemble)
 	cfg.Auth = []ops.Auth{{Scheme: "digest", Data: []byte("app:mine")}}
 	i := startInstance(t, cfg)
-	testwait.Until(t, "three tasks are denied twice", func() bool { return i.denials.Load() >= 6 })
+	for _, request := range []string{"watch /services/billing", "get /config/billing"} {
+		testwait.Until(t, request+" is denied", func() bool {
+			_, isReported := i.messages.Load("restarting a task: " + request + ": not authorized")
+			return isReported
+		})
+	}
 	assert.Nil(t, i.peers.Load(), "peers of an unreadable group")
 	assert.Nil(t, i.config.Load(), "unreadable configuration")
 
