@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
+	"github.com/zooctl/zooctl/internal/wire/wiretest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -265,19 +266,27 @@ func TestServiceFollowsARotatedPassword(t *testing.T) {
 	assert.Same(t, conn, i.conn.Load(), "session after the rotation")
 }
 
-// A session on Keeper ends with its connection.
-func TestServiceRecoversFromARestartOfKeeper(t *testing.T) {
+// A session on Keeper ends with its connection, but its znodes stay until its timeout.
+func TestServiceRecoversFromALostConnectionToKeeper(t *testing.T) {
 	testkind.Keeper(t)
 	t.Parallel()
 	keeper := testkeeper.Start(t)
-	i := startInstance(t, ops.Config{Servers: []string{keeper.Addr}, SessionTimeout: shortTimeout})
+	conn, proxy := testzk.Dial(t, keeper.Addr), wiretest.NewProxy(t, keeper.Addr)
+	i := startInstance(t, ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: shortTimeout})
 	i.await(t, "web1:80", "")
-	awaitBooking(t, testzk.Dial(t, keeper.Addr))
+	awaitBooking(t, conn)
 
-	keeper.Restart(t)
-	conn := testzk.Dial(t, keeper.Addr)
+	lost := i.conn.Load().SessionID()
+	proxy.Sever()
 	put(t, conn, "/config/billing", "new")
 	put(t, conn, "/services/billing/web2:80", "")
+
+	for _, path := range []string{"/services/billing", "/leaders/billing"} {
+		testwait.Until(t, "a new session takes over in "+path, func() bool {
+			owner := ownerOfFirstChild(t, conn, path)
+			return owner != 0 && owner != lost
+		})
+	}
 	i.await(t, "web1:80 web2:80", "new")
 	awaitBooking(t, conn)
 }
