@@ -159,6 +159,7 @@ func TestClaimDoesNotOutliveALongOutage(t *testing.T) {
 
 // The session is in the backup. Depending on the server's zxid, the session either resumes or has to be replaced.
 func TestServiceFollowsARestoreFromABackup(t *testing.T) {
+	testkind.Unix(t, "it copies the open files of a paused server")
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
