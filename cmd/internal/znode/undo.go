@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
 )
 
 const (
@@ -27,6 +28,7 @@ const (
 	showOldValue  hints.Hint = "run `zooctl undo show {entry} -o wide` to see the state of the znode before the command"
 	undoEarlier   hints.Hint = "run `zooctl undo {entry}` to undo an earlier command instead, which was: {command}"
 	undoElsewhere hints.Hint = "run `zooctl --servers {servers} undo {entry}` to undo it"
+	createParents hints.Hint = "run `zooctl mkdir -p {parents}`, with --default-acl if a parent was restricted, and then `zooctl undo {entry}`"
 	listEntries   hints.Hint = "run `zooctl undo ls` to list the entries"
 )
 
@@ -51,9 +53,9 @@ func newUndo(a *cli.App) *cobra.Command {
 Without N, undo asks first on a terminal, unless it reverts the latest remaining write from that
 terminal. For example, it asks if your last write went to another ensemble.
 
-undo restores data and ACLs, but does not restore ephemeral znodes. With PATH, it restores only that
-subtree and any missing parents. To reverse an undo, find its number in 'undo ls' and undo that
-number.
+undo restores data and ACLs, but does not restore ephemeral znodes. Most versions start again at 0.
+With PATH, it restores only that subtree and the parents that the command deleted. To reverse an undo,
+find its number in 'undo ls' and undo that number.
 
 zooctl saves the previous state in a local journal before rm, find --delete, txn, import, apply, cp,
 mv, edit and ACL changes. A command that affects over ` + fmt.Sprint(journal.MaxZnodes) + ` znodes or ` + fmt.Sprint(journal.MaxBytes>>20) + `
@@ -62,7 +64,7 @@ stdout or stderr is a terminal. The journal keeps the last 100 commands for up t
 directory that only you can read. A loop of single writes does not evict a larger change.
 
 Exit codes:
-  65  nothing was undone, because a znode has changed since the command ran, or because you omitted N and the last command was not saved`,
+  65  nothing was undone, because a znode has changed or lost its parent since the command ran, a password hash was hidden, or you omitted N and the last command was not saved`,
 		Example: `  zooctl undo --dry-run
   zooctl undo 12
   zooctl undo 12 /app/config`,
@@ -123,7 +125,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 		steps, err = g.Undo(e, source, opts)
 	}
 	if err != nil {
-		return undoFailure(e, err)
+		return undoFailure(e, args, err)
 	}
 
 	// This is no failure, because that would invite a second undo, which reverts an earlier command.
@@ -168,19 +170,29 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	})
 }
 
-// undoFailure adds the number of the entry to err, and a hint if err is a conflict or a write lost the
+// undoFailure adds the number of the entry to err, and a hint if there was an obstacle or a write lost the
 // connection. Servers close the connection if a transaction exceeds their limit.
-func undoFailure(e journal.Entry, err error) error {
+func undoFailure(e journal.Entry, args []string, err error) error {
 	if _, named := errors.AsType[*cli.Failure](err); named {
 		return err
 	}
 
 	failure := &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err}
 	_, isConflict := errors.AsType[*journal.ChangedError](err)
+	cannotRestoreAll := isConflict || errors.Is(err, backup.ErrHidden)
+	missing, lacksParents := errors.AsType[*journal.MissingParentsError](err)
 	switch {
-	case isConflict && e.Znodes > 1:
+	case lacksParents && e.Source != "": // a suggested command could address the wrong ensemble
+		failure.Hint = "create each missing parent in its ensemble, with its former ACL, and then undo this entry by its number"
+	case lacksParents:
+		again := []string{strconv.Itoa(e.ID)}
+		if len(args) == 2 {
+			again = append(again, args[1])
+		}
+		failure.Hint = createParents.With(missing.Paths, again)
+	case cannotRestoreAll && e.Znodes > 1:
 		failure.Hint = undoPart.With(e.ID)
-	case isConflict:
+	case cannotRestoreAll:
 		failure.Hint = showOldValue.With(e.ID)
 	case errors.Is(err, ops.ErrOutcomeUnknown), errors.Is(err, session.ErrWriteKeepsDisconnecting):
 		failure.Hint = "run the command again to finish; if the servers have a smaller jute.maxbuffer than the default, pass that limit with --maxbuffer"

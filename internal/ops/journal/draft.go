@@ -168,10 +168,6 @@ func (d *Draft) Add(c Change) {
 
 	if c.Old != nil {
 		d.oldDataBytes += len(c.Old.Data)
-		if (c.New == nil || !backup.SameACL(c.Old.ACL, c.New.ACL)) && slices.ContainsFunc(c.Old.ACL, backup.IsHidden) {
-			d.Fail(fmt.Errorf("%w: %s", ErrHidden, c.Path))
-			return
-		}
 	}
 	if c.New != nil {
 		c.New = &State{hash: c.New.dataHash(), ACL: c.New.ACL} // keep only a hash, to save memory
@@ -184,6 +180,33 @@ func (d *Draft) Add(c Change) {
 	if len(d.changes) > MaxZnodes || d.oldDataBytes > MaxBytes {
 		d.Fail(ErrTooMuch)
 	}
+}
+
+// Hidden returns [ErrHidden] if undo could not restore the ACL of a znode, and names the first such path. Unlike after
+// a failure, the draft keeps all changes, so that a partial undo can restore the other znodes.
+func (d *Draft) Hidden() error {
+	var paths []string
+	for path, c := range d.changes {
+		if needsHiddenHash(c.New, c.Old) {
+			paths = append(paths, path)
+		}
+	}
+
+	switch {
+	case len(paths) > 0:
+		return fmt.Errorf("%w: %s", ErrHidden, slices.Min(paths))
+	case d.source != nil:
+		return d.source.Hidden()
+	}
+	return nil
+}
+
+// needsHiddenHash reports whether a change between two states has to write an ACL whose password hash is unknown.
+func needsHiddenHash(from, to *State) bool {
+	if to == nil || !slices.ContainsFunc(to.ACL, backup.IsHidden) {
+		return false
+	}
+	return from == nil || !backup.SameACL(from.ACL, to.ACL)
 }
 
 // Fail marks the changes as not undoable. Only the first error is kept.
@@ -225,6 +248,12 @@ func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops
 // a root that does not exist. AddSubtrees does not call [Draft.Expect], because each count makes Apache ZooKeeper
 // examine all of its znodes.
 func (d *Draft) AddSubtrees(ctx context.Context, c *ops.Conn, roots []string) (map[string][]ops.Entry, error) {
+	return d.AddReadableSubtrees(ctx, c, roots, nil)
+}
+
+// AddReadableSubtrees is like AddSubtrees. If onUnreadable is not nil, an unreadable znode does not fail the draft.
+// Its whole subtree is left out instead, and onUnreadable receives the root.
+func (d *Draft) AddReadableSubtrees(ctx context.Context, c *ops.Conn, roots []string, onUnreadable func(root string)) (map[string][]ops.Entry, error) {
 	if d.err != nil {
 		return nil, nil
 	}
@@ -243,8 +272,18 @@ func (d *Draft) AddSubtrees(ctx context.Context, c *ops.Conn, roots []string) (m
 			root = v.Path
 			byRoot[root] = nil
 		}
-		if v.Path != "/" { // the root znode is never deleted
-			byRoot[root] = append(byRoot[root], d.addVisit(ctx, c, v))
+
+		switch saved, isWanted := byRoot[root]; {
+		case !isWanted:
+		case v.Path == "/": // the root znode is never deleted
+		case onUnreadable != nil && errors.Is(v.Err, ops.ErrNoAuth):
+			for _, e := range saved {
+				d.CancelDeletion(e.Path)
+			}
+			delete(byRoot, root)
+			onUnreadable(root)
+		default:
+			byRoot[root] = append(saved, d.addVisit(ctx, c, v))
 		}
 		if d.err != nil {
 			return nil, nil

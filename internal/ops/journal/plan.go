@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -29,6 +31,23 @@ func (e *ChangedError) Error() string {
 
 // Unwrap returns [ops.ErrBadVersion].
 func (e *ChangedError) Unwrap() error { return ops.ErrBadVersion }
+
+// MissingParentsError reports that znodes cannot be recreated, because their parents were deleted after the command.
+// The journal does not have the ACLs of those parents, so creating them could open a private znode. The error wraps
+// [ops.ErrBadVersion].
+type MissingParentsError struct {
+	Paths []string
+}
+
+func (e *MissingParentsError) Error() string {
+	if len(e.Paths) == 1 {
+		return "the parent " + e.Paths[0] + " was deleted after the original command, perhaps as an emptied container; nothing was changed"
+	}
+	return "the parents " + zpath.Summarize(e.Paths) + " were deleted after the original command, perhaps as emptied containers; nothing was changed"
+}
+
+// Unwrap returns [ops.ErrBadVersion].
+func (e *MissingParentsError) Unwrap() error { return ops.ErrBadVersion }
 
 // Step is the action that Undo takes on one znode.
 type Step struct {
@@ -87,11 +106,20 @@ func planUndo(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error
 	if steps, err = checkChildren(ctx, c, steps, conflicts); err != nil {
 		return nil, err
 	}
-	if err := checkParents(ctx, c, steps, conflicts); err != nil {
+	missing, err := checkParents(ctx, c, steps, conflicts)
+	if err != nil {
 		return nil, err
 	}
-	if conflicts.N > 0 {
+
+	// The user can create missing parents, but that is useless while there is another obstacle.
+	hidden := slices.IndexFunc(steps, func(s Step) bool { return needsHiddenHash(s.current, s.desired) })
+	switch {
+	case conflicts.N > 0:
 		return nil, conflicts
+	case hidden >= 0:
+		return nil, errtext.New(backup.ErrHidden, "%s cannot be restored, because the servers hid a password hash in its ACL; nothing was changed", steps[hidden].Path)
+	case len(missing) > 0:
+		return nil, &MissingParentsError{missing}
 	}
 	return steps, nil
 }
@@ -196,8 +224,8 @@ func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, conflicts *Ch
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.desired == nil && toDelete[s.Path] == nil }), nil
 }
 
-// checkParents records a conflict for each parent of a znode to recreate that is now missing or ephemeral.
-func checkParents(ctx context.Context, c *ops.Conn, steps []Step, conflicts *ChangedError) error {
+// checkParents returns the missing parents of the znodes to recreate, and records a conflict for each ephemeral parent.
+func checkParents(ctx context.Context, c *ops.Conn, steps []Step, conflicts *ChangedError) (missing []string, err error) {
 	var parents []string
 	known := make(map[string]bool)
 	for _, s := range steps {
@@ -210,11 +238,14 @@ func checkParents(ctx context.Context, c *ops.Conn, steps []Step, conflicts *Cha
 
 	found, err := c.ReadAll(ctx, parents, ops.Want{Stat: true})
 	for i, f := range found {
-		if errors.Is(f.Err, ops.ErrNoNode) || f.Stat.EphemeralOwner != 0 {
+		switch {
+		case errors.Is(f.Err, ops.ErrNoNode):
+			missing = append(missing, parents[i])
+		case f.Stat.EphemeralOwner != 0:
 			conflicts.add(parents[i])
 		}
 	}
-	return err
+	return missing, err
 }
 
 // equals reports whether the current state s matches o. A nil State means that the znode does not exist.

@@ -3,6 +3,7 @@ package journal
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/ops/sequence"
@@ -24,6 +25,9 @@ type recreatedZnode struct {
 // a client recreated during a recursive delete. No undo step creates such a znode, so no step restores its
 // counters either. A znode is returned if its version or its sequence counter would still be below the saved value
 // after the given steps have restored its children.
+//
+// The result also includes the parents that were deleted and recreated after the command, such as the container of a
+// queue that the command has emptied.
 func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]recreatedZnode, error) {
 	toCreate := make(map[string]bool)
 	newChildren := make(map[string]int64)
@@ -46,15 +50,50 @@ func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]re
 		}
 	}
 
+	wasKept := make(map[string]bool)
+	for _, c := range e.keptParents {
+		if hasSequential[c.Path] { // a partial undo may not concern this parent
+			wasKept[c.Path] = true
+			candidates, paths = append(candidates, c), append(paths, c.Path)
+		}
+	}
+
 	found, err := e.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
 	var behind []recreatedZnode
 	for i, f := range found {
+		// A parent from before the command still has its counter. If that is low, a client has chosen the numbers itself.
+		if wasKept[paths[i]] && f.Stat.Ctime <= e.commandTime.UnixMilli() {
+			continue
+		}
+
 		c, want := candidates[i], candidates[i].Old.counters
 		if f.Err == nil && (sequence.Next(f.Stat)+newChildren[c.Path] < want.Sequence || int64(uint32(f.Stat.Version)) < want.Version) {
 			behind = append(behind, recreatedZnode{c, hasSequential[c.Path] || want.Version > 0})
 		}
 	}
 	return behind, err
+}
+
+// parentsOfSequentials returns the znodes that a command has kept while it deleted sequential children of theirs. The
+// journal has no state for them, so Old holds only the sequence counter that the children's names imply.
+func parentsOfSequentials(changes []Change) (parents []Change) {
+	deleted := deletions(changes)
+	next := make(map[string]int64)
+	for _, c := range deleted {
+		if n := sequence.NextAfterName(c.Path); n > 0 {
+			parent := ops.Parent(c.Path)
+			next[parent] = max(next[parent], n)
+		}
+	}
+	for _, c := range deleted {
+		delete(next, c.Path)
+	}
+
+	for _, path := range slices.Sorted(maps.Keys(next)) {
+		old := &State{Data: []byte{}, counters: backup.Counters{Sequence: next[path]}}
+		parents = append(parents, Change{Path: path, Old: old})
+	}
+	return parents
 }
 
 // raiseCounters imports the znode onto itself, which advances its counters and never lowers them. With

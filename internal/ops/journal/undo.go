@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -36,7 +37,8 @@ type UndoOptions struct {
 }
 
 // Undo restores the znodes of an entry to their state before the command, and returns the steps it took. If
-// any znode has been modified since, it changes nothing and returns a [ChangedError]. After an interruption,
+// any znode has been modified since, it changes nothing and returns a [ChangedError]. It also changes nothing if a
+// parent is missing ([MissingParentsError]) or a password hash is unknown ([backup.ErrHidden]). After an interruption,
 // call Undo again to resume. The undo is itself saved as an entry and can be undone.
 //
 // For a move between ensembles, Undo checks both ensembles for conflicts first. It deletes the znodes on one only
@@ -68,6 +70,10 @@ func (j Journal) Undo(ctx context.Context, target *ops.Conn, id int, o UndoOptio
 			s = ensembles[1]
 		}
 		s.changes = append(s.changes, c)
+	}
+	for _, s := range ensembles {
+		s.commandTime = entry.Time
+		s.keptParents = parentsOfSequentials(s.changes)
 	}
 
 	if o.Part != "" {
@@ -122,11 +128,18 @@ func (j Journal) Undo(ctx context.Context, target *ops.Conn, id int, o UndoOptio
 // planEnsembles plans the undo on each ensemble, checks that it is feasible, and returns all steps.
 func planEnsembles(ctx context.Context, ensembles []*ensembleChanges, o UndoOptions) (steps []Step, err error) {
 	var deleted []Change
+	var missingParents error // reported only if the other ensemble has no obstacle
 	for _, s := range ensembles {
-		if s.steps, err = planUndo(ctx, s.conn, s.changes); err != nil {
+		s.steps, err = planUndo(ctx, s.conn, s.changes)
+		if _, ok := errors.AsType[*MissingParentsError](err); ok {
+			missingParents = err
+		} else if err != nil {
 			return nil, err
 		}
 		steps, deleted = append(steps, s.steps...), append(deleted, deletions(s.changes)...)
+	}
+	if missingParents != nil {
+		return nil, missingParents
 	}
 
 	carryCounters(statesToDelete(steps), deleted)
@@ -148,7 +161,9 @@ type ensembleChanges struct {
 	steps   []Step
 	redo    *Draft // the undo's own changes, saved so that it can be undone in turn
 
+	commandTime     time.Time
 	existingParents []Change // the recreated ancestors of UndoOptions.Part, which need only their counters
+	keptParents     []Change // see parentsOfSequentials
 	recreated       []recreatedZnode
 }
 

@@ -40,6 +40,10 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 	r.bar.Stop()
 
 	if err != nil {
+		// A refused command needs no mark. A saved entry stays, because a request may have been applied without a reply.
+		if r.deleted == 0 && r.savedEntry.ID == 0 && isSubtreeRefusal(err) {
+			r.gate.discardUndo(&r.change)
+		}
 		if r.deleted > 0 || (r.opts.Recursive && ctx.Err() != nil) {
 			r.gate.reportPartialProgress(ctx, r.subject, display.CountPhrase(r.deleted, "znode", "deleted"), err)
 		}

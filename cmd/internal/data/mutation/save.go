@@ -1,6 +1,7 @@
 package mutation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -26,7 +27,7 @@ func (g *Gate) checkUndoable(c *change) error {
 	case c.draft.Err() != nil:
 		return c.draft.Err()
 	case c.draft.Len() > 0:
-		return g.Journal.CheckRoom(c.draft)
+		return cmp.Or(g.Journal.CheckRoom(c.draft), c.draft.Hidden())
 	case c.draft.HasEphemerals():
 		return errOnlyEphemerals
 	}
@@ -48,13 +49,11 @@ func (g *Gate) saveUndo(c *change) {
 
 	if c.draft != nil {
 		err := g.writeJournalEntry(c)
+		if reason := cmp.Or(err, c.draft.Hidden()); reason != nil {
+			g.warnNoUndo(c, reason)
+		}
 		if err == nil {
 			return
-		}
-
-		if !c.warnedNoUndo && !c.scripted && (g.onTerminal() || g.Typed || errors.Is(err, errTooMuchContention) || isDiskFull(err)) {
-			g.Warn(g.newJournalEntry(c).Command + ": this cannot be undone: " + err.Error())
-			c.warnedNoUndo = true
 		}
 	}
 
@@ -68,6 +67,15 @@ func (g *Gate) saveUndo(c *change) {
 	// Each cron job has a terminal ID of its own, so marks of unattended commands would accumulate.
 	if g.Attended {
 		c.removeMarks = append(c.removeMarks, g.Terminal.markUnsaved(g.newJournalEntry(c)))
+	}
+}
+
+// warnNoUndo says once that c cannot be undone. Without a user at the terminal, only unusual reasons are reported.
+func (g *Gate) warnNoUndo(c *change, reason error) {
+	isReported := g.onTerminal() || g.Typed || errors.Is(reason, errTooMuchContention) || isDiskFull(reason)
+	if isReported && !c.warnedNoUndo && !c.scripted {
+		g.Warn(g.newJournalEntry(c).Command + ": this cannot be undone: " + reason.Error())
+		c.warnedNoUndo = true
 	}
 }
 
