@@ -40,7 +40,7 @@ var findConditions = []findCondition{
 	{flag: "mtime", applyValue: unixcompat.FilterByMtime},
 	{flag: "mmin", applyValue: unixcompat.FilterByMmin},
 	{flag: "rounded-size", applyValue: unixcompat.FilterBySize},
-	{flag: "empty", usage: "select znodes with no data and no children", applySwitch: unixcompat.FilterEmpty},
+	{flag: "empty", usage: "select znodes with no data and no children", applySwitch: (*find.Filter).Empty},
 	{flag: "ephemeral", usage: "select ephemeral znodes", applySwitch: (*find.Filter).Ephemeral},
 	{flag: "sequential", usage: "select znodes whose name ends in a sequence number", applySwitch: (*find.Filter).Sequential},
 }

@@ -56,10 +56,13 @@ negate a condition by putting ! before it. These find(1) options also work: -nam
 --delete requires a condition or a PATH other than /. It keeps /, /zookeeper, znodes that changed
 after they were found, and a match with a child that does not match. 'undo' restores deleted znodes.
 --older and --newer ignore changes to a znode's children, so add --min-depth 1 to keep PATH itself.
+With --older or --empty, --delete keeps the ephemeral znodes below PATH, such as held locks, unless
+you add --ephemeral or --owner.
 
 --idle selects the subtrees exactly --depth levels below PATH that have no ephemeral znode, and no
-write within TIME. --delete then deletes each subtree, unless it has changed since the search. Reads
-leave no trace, so configuration that is only read is idle too: list the matches first.
+write within TIME. --delete and CMD skip a subtree if a second check finds a change. Reads leave no
+trace, so configuration and the .done record of a --once job are idle too. A Kafka topic is idle even
+while it receives records. List the matches first.
 
 CMD receives the znode's value on stdin and its path in ZOOCTL_PATH. The path also replaces {} in
 the arguments. If CMD fails, the search continues, and zooctl returns the exit code of the last
@@ -135,7 +138,7 @@ func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		found := limitRows(f.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: f.long, HidePlaceholders: true}, &failures))
 		switch {
 		case argv != nil:
-			err = runForEach(a, cmd, conn, argv, found, &failures)
+			err = runForEach(a, cmd, conn, argv, filter.StillIdle(cmd.Context(), conn, found, &failures), &failures)
 		case f.print0:
 			err = printWithNULs(a.IO.Out, found)
 		default:

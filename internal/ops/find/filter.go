@@ -36,7 +36,16 @@ type Filter struct {
 	minDepth        int
 	maxDepth        *int     // nil means no limit
 	selectors       []string // source text of the path conditions
+
+	// What the conditions require of a match.
+	wantsOld, wantsRecent bool
+	wantsEmpty            bool
+	wantsEphemeral        bool
 }
+
+// SparesEphemerals reports whether f searches for old or empty znodes without asking for ephemeral ones. A deletion
+// then keeps the ephemeral matches, because their clients are alive.
+func (f *Filter) SparesEphemerals() bool { return (f.wantsOld || f.wantsEmpty) && !f.wantsEphemeral }
 
 // SelectsAll reports whether f has no condition that narrows the search to particular znodes. Catch-all
 // patterns such as "*", depth limits and negations do not count as such conditions.
@@ -87,6 +96,11 @@ func (f *Filter) Path(text string) error {
 func (f *Filter) Not(other *Filter) {
 	f.excluded = append(f.excluded, other)
 	f.ownersByAddress = append(f.ownersByAddress, other.ownersByAddress...)
+
+	// The opposite of a maximum age is a minimum age. The opposite of a range is not.
+	if other.wantsRecent && !other.wantsOld {
+		f.wantsOld = true
+	}
 }
 
 // MinDepth requires a znode at least n levels below its root.
@@ -122,16 +136,30 @@ var smallSequenceSuffix = lazyregexp.New(`0000\d{6}$`)
 
 // Ephemeral requires an ephemeral znode.
 func (f *Filter) Ephemeral() {
+	f.wantsEphemeral = true
 	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.EphemeralOwner != 0 })
+}
+
+// Empty requires a znode with no data and no children.
+func (f *Filter) Empty() {
+	f.wantsEmpty = true
+	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.DataLength == 0 && s.NumChildren == 0 })
 }
 
 // ModifiedBefore requires data that was last changed before t.
 func (f *Filter) ModifiedBefore(t time.Time) {
+	f.wantsOld = true
+	f.IgnoreFuture(t)
+}
+
+// IgnoreFuture is like [Filter.ModifiedBefore], but does not count as a search for old znodes.
+func (f *Filter) IgnoreFuture(t time.Time) {
 	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.Modified().Before(t) })
 }
 
 // ModifiedAfter requires data that was last changed after t.
 func (f *Filter) ModifiedAfter(t time.Time) {
+	f.wantsRecent = true
 	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.Modified().After(t) })
 }
 

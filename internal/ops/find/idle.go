@@ -3,6 +3,7 @@ package find
 import (
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"math"
 	"slices"
@@ -18,6 +19,9 @@ import (
 // ErrIdleOnKeeper reports that [Filter.Idle] is unreliable, because the servers do not raise a znode's Pzxid when
 // its child is deleted.
 var ErrIdleOnKeeper = errtext.New(ops.ErrUnsupported, "ClickHouse Keeper does not record deletions, so --idle also selects a subtree whose client is only restarting")
+
+// ErrNoLongerIdle reports that a subtree has come back into use after [Filter.Idle] selected it.
+var ErrNoLongerIdle = errtext.New(ops.ErrBadVersion, "the subtree has changed since the search")
 
 // Idle requires the root of a subtree that has no ephemeral or unreadable znode, and no write after t.
 //
@@ -168,4 +172,39 @@ func (f *Filter) Recheck(ctx context.Context, conn *ops.Conn, roots []string) it
 		}
 		finish()
 	}
+}
+
+// StillIdle yields the matches in found, for a caller that runs a command for each. It rechecks each subtree just
+// before its turn, and adds it to failures instead if it has changed. Without [Filter.Idle], it returns found.
+func (f *Filter) StillIdle(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.Visit, error], failures *ops.Failures) iter.Seq2[ops.Visit, error] {
+	if f.idle == nil {
+		return found
+	}
+
+	return func(yield func(ops.Visit, error) bool) {
+		for v, err := range found {
+			if err == nil {
+				err = f.checkIdle(ctx, conn, v.Path)
+			}
+
+			if errors.Is(err, ErrNoLongerIdle) {
+				*failures = append(*failures, &ops.Error{Op: "find", Path: v.Path, Err: fmt.Errorf("%w; the command was not run", err)})
+			} else if !yield(v, err) {
+				return
+			}
+		}
+	}
+}
+
+// checkIdle returns [ErrNoLongerIdle] if the subtree at root exists and has changed since the search.
+func (f *Filter) checkIdle(ctx context.Context, conn *ops.Conn, root string) error {
+	for s, err := range f.Recheck(ctx, conn, []string{root}) {
+		if err != nil {
+			return err
+		}
+		if s.Deletions == nil {
+			return ErrNoLongerIdle
+		}
+	}
+	return nil
 }

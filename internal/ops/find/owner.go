@@ -34,6 +34,7 @@ func (f *Filter) Owner(text string) error {
 		return fmt.Errorf("expected the session ID (such as 0x1000a2b3c4d0001) or the IP address of the client that owns the ephemeral znodes, got %q", text)
 	}
 
+	f.wantsEphemeral = true
 	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.EphemeralOwner != 0 && o.sessions[s.EphemeralOwner] })
 	return nil
 }

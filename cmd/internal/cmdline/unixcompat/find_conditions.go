@@ -22,14 +22,11 @@ func FilterByType(f *find.Filter, letter string) error {
 	return fmt.Errorf("expected d for a znode with children or f for one without, got %q", letter)
 }
 
-// FilterEmpty adds find(1)'s -empty test to f. It matches znodes with no children and no data.
-func FilterEmpty(f *find.Filter) { _, _ = f.Children("=0"), f.Size("=0") } // these constants always parse
-
 // FilterByMtime adds find(1)'s -mtime test to f. The age is rounded down to whole days.
 func FilterByMtime(f *find.Filter, text string) error {
 	sign, days, err := parseCount(text)
 	if sign != "-" {
-		f.ModifiedBefore(minutesAgo(24 * 60 * (days + int64(len(sign)))))
+		requireAge(f, sign, 24*60*(days+int64(len(sign))))
 	}
 	if sign != "+" {
 		f.ModifiedAfter(minutesAgo(24 * 60 * (days + 1 - int64(len(sign)))))
@@ -41,12 +38,22 @@ func FilterByMtime(f *find.Filter, text string) error {
 func FilterByMmin(f *find.Filter, text string) error {
 	sign, minutes, err := parseCount(text)
 	if sign != "-" {
-		f.ModifiedBefore(minutesAgo(minutes - 1 + int64(len(sign))))
+		requireAge(f, sign, minutes-1+int64(len(sign)))
 	}
 	if sign != "+" {
 		f.ModifiedAfter(minutesAgo(minutes))
 	}
 	return err
+}
+
+// requireAge adds the lower limit of an age test. A test such as -mtime 0 selects the newest znodes, so its lower limit
+// is no minimum age.
+func requireAge(f *find.Filter, sign string, minutes int64) {
+	if sign == "" && minutes <= 0 {
+		f.IgnoreFuture(minutesAgo(minutes))
+	} else {
+		f.ModifiedBefore(minutesAgo(minutes))
+	}
 }
 
 func minutesAgo(n int64) time.Time {

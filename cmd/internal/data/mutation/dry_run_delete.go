@@ -75,7 +75,7 @@ func predictDeleteError(f ops.Found, version, deletedChildren int32) error {
 func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (targets []ops.Entry, err error) {
 	var failures ops.Failures
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		targets, failures, err = selectForDeletion(ctx, conn, patterns, filter, noPreserveRoot)
+		targets, failures, err = g.selectForDeletion(ctx, conn, patterns, filter, noPreserveRoot)
 		if err == nil && filter.SelectsSubtrees() {
 			targets, err = collectDeletable(conn, find.Subtrees(ctx, conn, entryPaths(targets), ops.ScanOptions{Stat: true}, &failures))
 		}

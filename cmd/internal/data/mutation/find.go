@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/ops/find"
@@ -12,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -25,7 +27,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	c := &change{subject: summarizePaths(typed) + " --delete", draft: &journal.Draft{}}
 
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		targets, failures, err = selectForDeletion(ctx, conn, patterns, filter, noPreserveRoot)
+		targets, failures, err = g.selectForDeletion(ctx, conn, patterns, filter, noPreserveRoot)
 		if err != nil || filter.SelectsSubtrees() {
 			return err
 		}
@@ -63,7 +65,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 
 // selectForDeletion searches the subtrees selected by patterns and returns the deletable znodes that match
 // filter.
-func selectForDeletion(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
+func (g *Gate) selectForDeletion(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
 	roots, failures, err := find.Matches(ctx, conn, patterns)
 	if err == nil && filter.SelectsAll() && !noPreserveRoot {
 		err = rejectMatchAll(patterns, roots)
@@ -77,6 +79,9 @@ func selectForDeletion(ctx context.Context, conn *ops.Conn, patterns []string, f
 	}
 
 	targets, err := collectDeletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HidePlaceholders: true}, &failures))
+	if err == nil && filter.SparesEphemerals() {
+		targets = g.withoutZnodesInUse(targets, literalPaths(patterns))
+	}
 	if err != nil || !filter.SelectsSubtrees() {
 		return targets, failures, err
 	}
@@ -87,6 +92,28 @@ func selectForDeletion(ctx context.Context, conn *ops.Conn, patterns []string, f
 		targets[i] = ops.Entry{Path: path}
 	}
 	return targets, failures, err
+}
+
+// withoutZnodesInUse removes the ephemeral znodes and their ancestors from targets. It leaves an ephemeral znode that
+// the user has named, as one does to break a stale lock.
+func (g *Gate) withoutZnodesInUse(targets []ops.Entry, isNamed map[string]bool) []ops.Entry {
+	var ephemerals []string
+	inUse := make(map[string]bool)
+	for _, e := range targets {
+		if e.Stat == nil || e.Stat.EphemeralOwner == 0 || isNamed[e.Path] {
+			continue
+		}
+
+		ephemerals = append(ephemerals, e.Path)
+		for path := e.Path; !inUse[path]; path = ops.Parent(path) {
+			inUse[path] = true
+		}
+	}
+
+	if len(ephemerals) > 0 {
+		g.Notice("--delete keeps " + zpath.Summarize(ephemerals) + ", because ephemeral znodes belong to running clients; to delete only such znodes, add --ephemeral")
+	}
+	return slices.DeleteFunc(targets, func(e ops.Entry) bool { return inUse[e.Path] })
 }
 
 // collectDeletable collects the found znodes, except for the root and ZooKeeper's internal znodes.

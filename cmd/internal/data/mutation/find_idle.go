@@ -11,15 +11,12 @@ import (
 	"github.com/zooctl/zooctl/internal/ops/find"
 	"github.com/zooctl/zooctl/internal/ops/journal"
 	"github.com/zooctl/zooctl/internal/text/elide"
-	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const deleteRest hints.Hint = "{root} may be partly deleted, and then no longer looks idle; if no client uses it, run `zooctl rm -r {pattern}` to delete the rest"
-
-var errNoLongerIdle = errtext.New(ops.ErrBadVersion, "the subtree has changed since the search")
 
 // idleRemoval deletes the subtrees that find --idle has selected. Unlike [ops.Conn.DeleteUnchanged], it never retries a
 // refused transaction znode by znode, because that would strip a subtree that is in use again.
@@ -41,18 +38,24 @@ type idleRemoval struct {
 func (g *Gate) deleteIdle(subject string, roots []string, filter *find.Filter, failures ops.Failures) (int, error) {
 	r := &idleRemoval{gate: g, filter: filter, roots: roots, failures: failures}
 	r.change = change{subject: subject, alwaysConfirm: true, refresh: r.readUndoState, write: r.deleteAll}
-	r.promptDescription = fmt.Sprintf("--delete deletes %s, with all descendants, from %s", elide.List(roots, maxPromptPaths), g.Ensemble)
 
 	err := g.Do(r.readUndoState)
-	if err == nil {
+	if err == nil && len(r.roots) > 0 {
+		r.promptDescription = fmt.Sprintf("--delete deletes %s, with all descendants, from %s", elide.List(r.roots, maxPromptPaths), g.Ensemble)
 		err = g.confirmAndApply(&r.change)
 	}
 	return r.deleted, cmp.Or(err, r.failures.OrNil())
 }
 
 func (r *idleRemoval) readUndoState(ctx context.Context, conn *ops.Conn) (err error) {
+	// A subtree with an unreadable znode is not idle, so it must not cost the undo data of the others.
+	unreadable := make(map[string]bool)
 	r.draft = &journal.Draft{}
-	r.untouched, err = r.draft.AddSubtrees(ctx, conn, r.roots)
+	r.untouched, err = r.draft.AddReadableSubtrees(ctx, conn, r.roots, func(root string) {
+		unreadable[root] = true
+		r.reportKept(root, 0, find.ErrNoLongerIdle)
+	})
+	r.roots = slices.DeleteFunc(r.roots, func(root string) bool { return unreadable[root] })
 
 	// An owner that has returned keeps its subtree, so the prompt must not warn of ephemeral znodes. Only these lack a Stat.
 	for _, znodes := range r.untouched {
@@ -100,7 +103,7 @@ func (r *idleRemoval) recheckAndDelete(ctx context.Context, conn *ops.Conn) erro
 			return err
 		}
 		if s.Deletions == nil {
-			r.reportKept(s.Root, 0, errNoLongerIdle)
+			r.reportKept(s.Root, 0, find.ErrNoLongerIdle)
 			continue
 		}
 
@@ -187,7 +190,7 @@ func (r *idleRemoval) explainRefusal(ctx context.Context, conn *ops.Conn, root s
 	case err != nil && !errors.Is(err, ops.ErrNoAuth):
 		return err
 	case exists || err != nil:
-		r.reportKept(root, done, errNoLongerIdle)
+		r.reportKept(root, done, find.ErrNoLongerIdle)
 	case done > 0: // another client has deleted the rest, but undo needs the parents
 		delete(r.untouched, root)
 	}
@@ -199,6 +202,9 @@ func (r *idleRemoval) reportKept(root string, deleted int, reason error) {
 	result := "nothing was deleted there"
 	if deleted > 0 {
 		result = "it is too large for one transaction, and " + display.CountPhrase(deleted, "znode", "deleted") + " there"
+		if r.savedEntry.ID != 0 && r.draft.Hidden() == nil {
+			result += "; undo restores them"
+		}
 	}
 	r.failures = append(r.failures, &ops.Error{Op: "rm", Path: root, Err: fmt.Errorf("%w; %s", reason, result)})
 }
