@@ -30,7 +30,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const editAsFile hints.Hint = "to edit the exact bytes, run `zooctl get {path} > FILE`, edit the file, and run `zooctl set {path} --file FILE`"
+const (
+	editAsFile      hints.Hint = "to edit the exact bytes, run `zooctl get {path} > FILE`, edit the file, and run `zooctl set {path} --file FILE`"
+	storeCompressed hints.Hint = "that text is decompressed; to compress it and replace the current value, run `zooctl update {path} --decode auto -- cat {file}`"
+)
 
 func newEdit(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
@@ -109,6 +112,9 @@ func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
 		return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there are no edits to preserve
 	}
 	a.IO.Notice("edit " + path + ": the edit did not complete; your text is in " + file)
+	if value.Encoding != "" {
+		a.IO.Notice(a.IO.Addressed(storeCompressed.With(path, file)))
+	}
 	return err
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
 	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -33,6 +34,13 @@ const (
 	changeType hints.Hint = "to change the type, run `zooctl update {path} {cleared}`"
 )
 
+// updateResult is the JSON and YAML output of update.
+type updateResult struct {
+	Path    string   `json:"path"`
+	Stat    ops.Stat `json:"stat"`
+	Changed bool     `json:"changed"`
+}
+
 // updateFlags holds the flags of update.
 type updateFlags struct {
 	fields []string
@@ -48,7 +56,7 @@ func newUpdate(a *cli.App) *cobra.Command {
 		Long: `Change a value without overwriting another client's concurrent change (optimistic locking).
 
 zooctl reads the value, changes it and writes it back. If another client has written meanwhile, it
-starts over.
+starts over. An equal value is written too; with -o json, the field "changed" is then false.
 
 Protect double quotes from your shell, as in --field '.config."retention.ms"="5000"'. zooctl rejects
 a NAME that splits an existing key at its dots. It also rejects a VALUE that would change the type of
@@ -60,7 +68,9 @@ CMD fails, nothing is written and zooctl returns CMD's exit code. If the output 
 znode size, zooctl terminates CMD and exits with code 65 (bad data).
 
 --field decompresses a gzip, zlib or zstd value, and compresses the result in the same way. CMD
-receives the stored bytes, unless you pass --decode auto. It may then print up to 64 MiB.`,
+receives the stored bytes, unless you pass --decode auto. It may then print up to 64 MiB. If CMD
+damages a compressed value, or --decode finds binary data in an unknown format, nothing is written
+and the exit code is 65.`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'
   zooctl update /app/gzipped --decode auto -- sed 's/debug/info/'`,
@@ -108,11 +118,19 @@ func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
+	decompresses := argv == nil || f.decode != ""
 	update := g.Update
-	if argv == nil || f.decode != "" {
+	if decompresses {
 		update = g.UpdateDecompressed
 	}
-	stat, err := update(path, edit)
+
+	// An equal value is written too, because that renews a TTL znode and proves that the value was current.
+	var old, next []byte
+	stat, err := update(path, func(data []byte) (_ []byte, err error) {
+		old = data
+		next, err = edit(data)
+		return next, err
+	})
 	if errors.Is(err, errFilterFailed) {
 		a.IO.Notice("update " + path + ": " + errFilterFailed.Error())
 		return cli.Exit(code)
@@ -121,7 +139,13 @@ func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	return a.IO.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
+	switch {
+	case len(next) == 0 && len(old) > 0:
+		a.IO.Notice("update " + path + ": the command has printed nothing, so the value becomes empty")
+	case !decompresses && bytes.Equal(old, next) && content.EncodingOf(old) != "":
+		a.IO.Notice("update " + path + ": nothing was changed, and the value is compressed; " + outcome.DecodeHint)
+	}
+	return a.IO.Print(render.Silent{Value: updateResult{Path: path, Stat: stat, Changed: !content.SameContent(old, next)}})
 }
 
 // setFields returns a function that sets fields of a JSON value.
@@ -240,8 +264,8 @@ func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, d
 			return nil, out.err
 		case err == nil && status != 0:
 			*code, err = status, errFilterFailed
-		case err == nil && len(out.data) == 0 && len(data) > 0:
-			a.IO.Notice("update " + path + ": the command has printed nothing, so the value becomes empty")
+		case len(out.data) == 0:
+			return data[:0], err // null only if the old value is null
 		}
 		return out.data, err
 	}, err

@@ -10,12 +10,19 @@ import (
 
 	"github.com/zooctl/zooctl/internal/ops/content"
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // maxSetAttempts limits how often Set starts over because other clients create and delete the znode.
 const maxSetAttempts = 8
+
+// The reasons why an update refuses the result of an edit.
+var (
+	ErrDamaged       = errtext.New(content.ErrEncoding, "the command has damaged the compressed value; the znode is unchanged")
+	ErrUnknownBinary = errtext.New(content.ErrNotText, "the value is neither text nor compressed with gzip, zlib or zstd; the znode is unchanged")
+)
 
 // Set replaces the data of a znode. It fails unless the znode has the given version or version is [ops.Any].
 // If create is true, a missing znode is created together with its parents.
@@ -103,18 +110,36 @@ func excerpt(data []byte) string {
 	return fmt.Sprintf("%q… (%d bytes)", data[:maxBytes], len(data))
 }
 
-// Update replaces the data of a znode with the result of edit. See [ops.Conn.Update].
+// Update replaces the data of a znode with the result of edit. See [ops.Conn.Update]. It fails with [ErrDamaged] if
+// edit corrupts a compressed value.
 func (g *Gate) Update(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
 	c := &change{}
 	g.prepareSingleWrite(c)
-	return g.update(path, c, asStored, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
+
+	return g.update(path, c, asStored, func(old content.Unpacked, _ ops.Stat) ([]byte, error) {
+		data, err := edit(old.Plain)
+		if err == nil && content.IsDamagedCopy(old.Plain, data) {
+			return nil, ErrDamaged
+		}
+		return data, err
+	})
 }
 
 // UpdateDecompressed is like Update, but edit works on the decompressed value. See [content.Unpack].
+//
+// It fails with [ErrUnknownBinary] for a value that may be in another compression format. LZ4, for example, keeps words
+// as plain bytes, which a filter would match. An error of edit takes precedence, because it is more specific.
 func (g *Gate) UpdateDecompressed(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
 	c := &change{}
 	g.prepareSingleWrite(c)
-	return g.update(path, c, content.Unpack, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
+
+	return g.update(path, c, content.Unpack, func(old content.Unpacked, _ ops.Stat) ([]byte, error) {
+		data, err := edit(old.Plain)
+		if err == nil && old.IsUnknownBinary() {
+			return nil, ErrUnknownBinary
+		}
+		return data, err
+	})
 }
 
 // asStored treats any value as uncompressed.
@@ -122,7 +147,7 @@ func asStored(data []byte) (content.Unpacked, error) { return content.Unpacked{P
 
 // Replace replaces the data of a znode that still has the czxid and version in seen.
 func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error) {
-	return g.update(path, &change{draft: &journal.Draft{}}, asStored, func(_ []byte, now ops.Stat) ([]byte, error) {
+	return g.update(path, &change{draft: &journal.Draft{}}, asStored, func(_ content.Unpacked, now ops.Stat) ([]byte, error) {
 		if now.Czxid != seen.Czxid || now.Version != seen.Version {
 			return nil, ops.ErrBadVersion
 		}
@@ -130,7 +155,7 @@ func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error
 	})
 }
 
-func (g *Gate) update(path string, c *change, unpack func([]byte) (content.Unpacked, error), edit func([]byte, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
+func (g *Gate) update(path string, c *change, unpack func([]byte) (content.Unpacked, error), edit func(content.Unpacked, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
 	c.subject = path
 	c.setValuePath = path
 	c.promptDescription = fmt.Sprintf("changes %s in %s", path, g.Ensemble)
@@ -143,7 +168,7 @@ func (g *Gate) update(path string, c *change, unpack func([]byte) (content.Unpac
 			if err != nil {
 				return nil, err
 			}
-			data, err := edit(value.Plain, seen)
+			data, err := edit(value, seen)
 			if err != nil {
 				return nil, err
 			}

@@ -40,6 +40,9 @@ import (
 // without any lock still fails.
 const DaemonLockHint = "if the lock variables in your environment are left over from a finished job, run 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD' and acquire a new lock"
 
+// DecodeHint is the hint for a filter that has received a compressed value.
+const DecodeHint = "add --decode auto to pass the command the decompressed value"
+
 // outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
 // internal error.
 var outcomes = []struct {
@@ -110,6 +113,8 @@ var outcomes = []struct {
 	{ops.ErrNested, exit.CannotCreate, Hint{Advice: showQuotas}},
 	{content.ErrNoField, exit.NotFound, Hint{Text: "the znode's JSON value does not contain the requested field"}},
 	{content.ErrBadField, exit.BadData, Hint{}},
+	{mutation.ErrDamaged, exit.BadData, Hint{Text: DecodeHint}},
+	{mutation.ErrUnknownBinary, exit.BadData, Hint{Text: "omit --decode to pass the command the stored bytes"}},
 	{content.ErrNotText, exit.BadData, Hint{}},
 	{content.ErrNotJSON, exit.BadData, Hint{Text: "if the value is compressed, add --decode auto", Flag: "decode"}},
 	{content.ErrEncoding, exit.BadData, Hint{}},
