@@ -185,8 +185,11 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	}
 
 	limits := fmt.Appendf(nil, "count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d", q.SoftZnodes, q.SoftBytes, q.HardBytes, q.HardZnodes)
-	if exists {
+	replaceLimits := func() error {
 		return c.doAndDecode(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + fullPath + limitsName, Data: limits, Version: Any}, nil)
+	}
+	if exists {
+		return replaceLimits()
 	}
 
 	if err := c.ensureQuotaPath(ctx, quotaRoot+fullPath); err != nil {
@@ -200,6 +203,9 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	}{{limitsName, limits}, {statsName, []byte("count=0,bytes=0")}} {
 		op := CreateOp(quotaRoot+fullPath+part.name, part.data, CreateOptions{ACL: c.quotaACL()})
 		err := c.submit(ctx, &txnWithReads{txn: []wire.MultiOp{op}, plainCreatePath: q.Path})
+		if part.name == limitsName && errors.Is(err, ErrNodeExists) { // an interrupted call has left its own limits
+			err = replaceLimits()
+		}
 		if err != nil && !errors.Is(err, ErrNodeExists) {
 			return wrapError("quota set", q.Path, err)
 		}

@@ -2,14 +2,18 @@ package znode
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
+
+var errNoQuota = errtext.New(ops.ErrNoNode, "no quota is set on this path")
 
 func newQuotaRm(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
@@ -26,7 +30,11 @@ The znodes in the subtree are not deleted.`,
 			path := a.Shell.Path(args[0])
 			return a.Sessions.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if !slices.ContainsFunc(quotaLimits, func(l quotaLimit) bool { return cmd.Flags().Changed(l.name) }) {
-					return conn.RemoveQuota(ctx, path)
+					err := conn.RemoveQuota(ctx, path)
+					if errors.Is(err, ops.ErrNoNode) {
+						return &ops.Error{Op: "quota rm", Path: path, Err: errNoQuota}
+					}
+					return err
 				}
 
 				all, err := conn.Quotas(ctx, path)
@@ -35,7 +43,7 @@ The znodes in the subtree are not deleted.`,
 				}
 				i := slices.IndexFunc(all, func(q ops.Quota) bool { return q.Path == path })
 				if i < 0 {
-					return &ops.Error{Op: "quota rm", Path: path, Err: ops.ErrNoNode}
+					return &ops.Error{Op: "quota rm", Path: path, Err: errNoQuota}
 				}
 
 				for _, l := range quotaLimits {
