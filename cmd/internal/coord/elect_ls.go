@@ -1,12 +1,14 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -36,10 +38,13 @@ Exit codes:
 					return err
 				}
 
-				if len(candidates) == 0 {
-					return reportNoLeader(ctx, a, cmd, conn, path)
+				switch {
+				case len(candidates) > 0:
+					return a.IO.Print(queueView(candidates))
+				case display.IsStructured(a.IO.Output):
+					return cmp.Or(a.IO.Print(queueView(nil)), cli.Exit(exit.No))
 				}
-				return a.IO.Print(queueView(candidates))
+				return reportNoLeader(ctx, a, cmd, conn, path)
 			})
 		},
 	}

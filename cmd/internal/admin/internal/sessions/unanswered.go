@@ -73,16 +73,15 @@ func ClientNotes(clients, holdingsSample *health.Picture) []string {
 		notes = append(notes, note)
 	}
 
-	if n := unlistedWatches(holdingsSample); n > 0 {
-		notes = append(notes, fmt.Sprintf("not seen: child watches (%d), because servers count them but do not list them", n))
+	if counts := unlistedWatches(holdingsSample); len(counts) > 0 {
+		notes = append(notes, "not seen: child watches ("+strings.Join(counts, ", ")+"), because servers count them but do not list them")
 	}
 	return notes
 }
 
-// unlistedWatches returns the difference between the servers' watch count metric and the number of watches
-// that wchc lists. wchc omits child watches.
-func unlistedWatches(p *health.Picture) int {
-	sum := 0
+// unlistedWatches returns a text such as "12 on zk1:2181" for each server that counts more watches than wchc lists.
+// wchc omits child watches.
+func unlistedWatches(p *health.Picture) (counts []string) {
 	for _, x := range p.Servers {
 		if x.Err != nil || unansweredReason(&x, "wchc") != "" {
 			continue
@@ -92,7 +91,9 @@ func unlistedWatches(p *health.Picture) int {
 		for _, h := range x.Holdings {
 			n -= len(h.Watches)
 		}
-		sum += max(n, 0)
+		if n > 0 {
+			counts = append(counts, fmt.Sprintf("%d on %s", n, x.Address))
+		}
 	}
-	return sum
+	return counts
 }
