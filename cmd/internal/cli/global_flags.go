@@ -107,7 +107,7 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 	if err := render.CheckFormat(a.IO.Output); err != nil && !spec.HasFormat(cmd, a.IO.Output) {
 		format := a.IO.Output
 		a.IO.Output = "text"
-		return cmp.Or(a.Line.checkValueReadAsFlag(cmd, "output"), UsageErrorf(cmd, "-o %s: %v", format, err))
+		return cmp.Or(a.Line.checkValueReadAsFlag(cmd, "output"), unknownFormatError(cmd, format, err))
 	}
 
 	if a.Settings.defaultACL, err = target.PortableACL(a.Settings.defaultACL); err != nil {

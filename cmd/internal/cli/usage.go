@@ -34,6 +34,13 @@ func tooManyArgumentsError(cmd *cobra.Command, format string, args ...any) error
 	return &Failure{Op: CommandName(cmd), Err: newUsageError(cmd, format, args...), Hint: hint}
 }
 
+// unknownFormatError returns the usage error for an output format, with a hint if another tool has that format.
+func unknownFormatError(cmd *cobra.Command, format string, reason error) error {
+	name, _, _ := strings.Cut(format, "=")
+	hint := zkcompat.Hint(CommandName(cmd)+" -o "+name, zkcompat.InShell(cmd))
+	return &Failure{Op: CommandName(cmd), Err: newUsageError(cmd, "-o %s: %v", format, reason), Hint: hint}
+}
+
 // CommandName returns the full name of cmd without the leading "zooctl", such as "lock run".
 func CommandName(cmd *cobra.Command) string {
 	if cmd == nil {

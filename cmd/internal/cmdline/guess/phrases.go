@@ -108,6 +108,8 @@ var suggestedPhrases = []phrase{
 	{"set --create --ttl|set --ttl|set EX", "create -p --ttl"},
 	{"set NX|set --create --cas --modify-index=0", "create -p"},
 	{"set --create --cas --modify-index", "set --version"},
+	{"create EPHEMERAL", "create -e"},
+	{"get_stat", "stat"},
 	{"del|rmdir|kv delete|kv del|kv rm", "rm"},
 	{"rm --ignore-not-found", "rm -f"},
 	{"get --prefix|get --recurse|get --recursive|get -r|get -R", "ls -R"},

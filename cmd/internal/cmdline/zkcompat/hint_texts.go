@@ -53,5 +53,8 @@ const (
 	showIdentitiesOfACL hints.Hint = "did you mean `zooctl acl get PATH`? ZooKeeper has no user database; the ACL of each znode lists who may access it"
 	readTree            hints.Hint = "did you mean `zooctl ls -R PATH` or `zooctl export PATH`?"
 	manageContexts      hints.Hint = "this command shows the servers of the ensemble; to manage saved connections, run `zooctl context ls` to list them, or `zooctl context use NAME` to select one"
+	runLine             hints.Hint = "to run a command line, use `zooctl shell -c \"COMMAND\"`; to hide notices, use --quiet"
+	listWidest          hints.Hint = "did you mean `zooctl ls -R --sort children --limit N PATH`?"
+	sendWord            hints.Hint = "to send a four-letter word such as mntr, use `zooctl admin mntr`"
 	removeSubtree       hints.Hint = "did you mean `zooctl rm -r PATH`?"
 )

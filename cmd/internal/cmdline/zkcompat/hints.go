@@ -94,9 +94,15 @@ var hintsByWord = map[string]hints.Hint{
 	"session_info":       showIdentities,
 	"exec":               "did you mean '!COMMAND'? The system's shell runs it",
 
+	// ClickHouse's keeper-client
+	"-q":              runLine,
+	"find_big_family": listWidest,
+	"flwc":            sendWord,
+
 	// kubectl and consul
-	"config …":      manageContexts,
-	"get --recurse": readTree,
+	"get -o jsonpath": getField,
+	"config …":        manageContexts,
+	"get --recurse":   readTree,
 
 	// etcdctl
 	"put":          putValue,
