@@ -6,12 +6,17 @@
 # The command sees $host and $server, which is HOST:PORT. It must not end before the old process has.
 # Each restart waits until the whole ensemble is healthy, so name all servers. The script stops if
 # that takes longer than WAIT. It needs no four-letter word that a stock zoo.cfg forbids.
+#
+# To add a server without dynamic reconfiguration, put it in every zoo.cfg, start it, and name it in
+# NEW instead. It is not restarted, and counts as a member only after the leader's restart.
 set -euo pipefail
 if [ $# -ne 1 ] || [ -z "$1" ]; then
   echo "usage: ${0##*/} COMMAND, which restarts the server on \$host" >&2
   exit 64
 fi
 restart=$1
+new=${NEW:-}
+[ -z "$new" ] || old=${ZOOCTL_SERVERS:?must list the old servers}
 
 await_health() {
   zooctl health --quiet -w "${WAIT:-5m}" > "$state" || { cat "$state" >&2; exit 1; }
@@ -25,8 +30,19 @@ if [ "$(grep -cE $'\t(leader|follower)\t' "$state")" -lt 3 ]; then
   echo "fewer than three voting servers are named: a restart may stop all clients" >&2
   exit 1
 fi
+
+# A restarted server needs a majority of the new list, so the new server has to follow the leader first.
+for server in ${new//,/ }; do
+  ZOOCTL_SERVERS=$server zooctl exists / --connect-timeout "${WAIT:-5m}" > /dev/null
+done
+
 for server in $servers; do
   echo "restarting $server"
   env server="$server" host="${server%:*}" bash -c "$restart"
+
+  # The next leader has the new list, and may be the new server itself.
+  if [ -n "$new" ] && [ "$server" = "${servers##*$'\n'}" ]; then
+    export ZOOCTL_SERVERS=$new,$old
+  fi
   await_health
 done

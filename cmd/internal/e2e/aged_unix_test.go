@@ -52,7 +52,7 @@ func TestGuidesOnAgedEnsemble(t *testing.T) {
 
 			const restore = `zooctl --context new import shop-* /restored$1`
 			if app.steps == "" {
-				for _, step := range []string{restore, migrate("cp"), migrate("diff"), migrate("--context prod rm")} {
+				for _, step := range []string{restore, migrate("cp"), migrate("--context new plan"), migrate("--context prod rm")} {
 					assert.Empty(t, sh(step+" --quiet 2>&1 >/dev/null", app.root), "stderr of %s", step)
 				}
 				return
