@@ -3,6 +3,7 @@ package journal
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -19,6 +20,7 @@ type recreatedZnode struct {
 	Change
 
 	required bool // clients would misbehave without the counters, so failing to raise them is an error
+	wasKept  bool // the command did not delete the znode itself
 }
 
 // findRecreated returns the deleted znodes that exist again and need their counters raised, such as a parent that
@@ -68,7 +70,7 @@ func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]re
 
 		c, want := candidates[i], candidates[i].Old.counters
 		if f.Err == nil && (sequence.Next(f.Stat)+newChildren[c.Path] < want.Sequence || int64(uint32(f.Stat.Version)) < want.Version) {
-			behind = append(behind, recreatedZnode{c, hasSequential[c.Path] || want.Version > 0})
+			behind = append(behind, recreatedZnode{c, hasSequential[c.Path] || want.Version > 0, wasKept[c.Path]})
 		}
 	}
 	return behind, err
@@ -94,6 +96,26 @@ func parentsOfSequentials(changes []Change) (parents []Change) {
 		parents = append(parents, Change{Path: path, Old: old})
 	}
 	return parents
+}
+
+// checkKeptParents fails if the session may not raise the counter of a kept parent, which takes deletions of children.
+// The restored children would then block new ones.
+func checkKeptParents(ctx context.Context, c *ops.Conn, recreated []recreatedZnode, o UndoOptions) error {
+	var probes []Step
+	for _, z := range recreated {
+		if z.wasKept && o.MaxAdvance >= 0 {
+			probes = append(probes, Step{Action: "delete", Path: ops.Join(z.Path, "zooctl-advance"), current: &State{}})
+		}
+	}
+	if len(probes) == 0 {
+		return nil
+	}
+
+	err := ensureParentAccess(ctx, c, probes)
+	if denied, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoAuth) {
+		return errtext.New(backup.ErrCounters, "cannot raise the sequence counter of the recreated %s without the delete permission on it; nothing was changed", denied.Path)
+	}
+	return err
 }
 
 // raiseCounters imports the znode onto itself, which advances its counters and never lowers them. With

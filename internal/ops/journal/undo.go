@@ -219,6 +219,9 @@ const maxSharedSubtree = 1000
 
 // applySteps executes steps. Deletions come first, children before parents.
 func applySteps(ctx context.Context, c *ops.Conn, steps []Step, recreated []recreatedZnode, o UndoOptions) error {
+	if err := checkKeptParents(ctx, c, recreated, o); err != nil {
+		return err
+	}
 	if err := ensureParentAccess(ctx, c, steps); err != nil {
 		return err
 	}
