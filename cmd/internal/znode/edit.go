@@ -30,10 +30,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const (
-	editAsFile      hints.Hint = "to edit the exact bytes, run `zooctl get {path} > FILE`, edit the file, and run `zooctl set {path} --file FILE`"
-	storeCompressed hints.Hint = "that text is decompressed; to compress it and replace the current value, run `zooctl update {path} --decode auto -- cat {file}`"
-)
+const editAsFile hints.Hint = "to edit the exact bytes, run `zooctl get {path} > FILE`, edit the file, and run `zooctl set {path} --file FILE`"
 
 func newEdit(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
@@ -113,7 +110,7 @@ func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 	a.IO.Notice("edit " + path + ": the edit did not complete; your text is in " + file)
 	if value.Encoding != "" {
-		a.IO.Notice(a.IO.Addressed(storeCompressed.With(path, file)))
+		a.IO.Notice("that text is decompressed, but the value is stored with " + value.Encoding + "; to keep that format, edit the znode again")
 	}
 	return err
 }

@@ -47,26 +47,22 @@ func newFind(a *cli.App) *cobra.Command {
 		Long: `Find the znodes at and below PATH that meet all conditions, and list them, delete them
 or run a command for each.
 
-In the zooctl shell, PATH is optional and defaults to the current znode. You can repeat conditions, and
-negate a condition by putting ! before it. These find(1) options also work: -name, -iname, -path,
--type, -empty, -size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0, -ls, -delete and
--exec.
+In the zooctl shell, PATH defaults to the current znode. Conditions can be repeated, or negated with
+!. These find(1) options work too: -name, -iname, -path, -type, -empty, -size, -mtime, -mmin,
+-maxdepth, -mindepth, -not, -print, -print0, -ls, -delete and -exec.
 ` + clientAddressHelp + `
 
---delete requires a condition or a PATH other than /. It keeps /, /zookeeper, znodes that changed
-after they were found, and a match with a child that does not match. 'undo' restores deleted znodes.
---older and --newer ignore changes to a znode's children, so add --min-depth 1 to keep PATH itself.
-With --older or --empty, --delete keeps the ephemeral znodes below PATH, such as held locks, unless
-you add --ephemeral or --owner.
+--delete requires a condition or a PATH other than /. It keeps /, /zookeeper, znodes that change
+meanwhile, and a match with a child that does not match. With --empty or a minimum age, it keeps
+ephemeral znodes below PATH, unless you add --ephemeral or --owner. 'undo' restores deleted znodes.
+--older and --newer ignore changes to children, so add --min-depth 1 to keep PATH itself.
 
 --idle selects the subtrees exactly --depth levels below PATH that have no ephemeral znode, and no
-write within TIME. --delete and CMD skip a subtree if a second check finds a change. Reads leave no
-trace, so configuration and the .done record of a --once job are idle too. A Kafka topic is idle even
-while it receives records. List the matches first.
+write within TIME. --delete and CMD recheck each first. Reads leave no trace, so configuration, a
+busy Kafka topic and the .done record of a --once job are idle too: list the matches first.
 
-CMD receives the znode's value on stdin and its path in ZOOCTL_PATH. The path also replaces {} in
-the arguments. If CMD fails, the search continues, and zooctl returns the exit code of the last
-failed run.`,
+CMD gets the value on stdin, and the path in ZOOCTL_PATH and in place of {}. If CMD fails, the
+search continues, and the last failure sets zooctl's exit code.`,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
   zooctl find /app/jobs --min-depth 1 --older 30d --empty --delete
   zooctl find /app/jobs --depth 1 --idle 30d --delete

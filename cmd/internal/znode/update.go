@@ -69,8 +69,8 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).
 
 --field decompresses a gzip, zlib or zstd value, and compresses the result in the same way. CMD
 receives the stored bytes, unless you pass --decode auto. It may then print up to 64 MiB. If CMD
-damages a compressed value, or --decode finds binary data in an unknown format, nothing is written
-and the exit code is 65.`,
+damages a value in one of these formats but keeps its header, or --decode finds binary data in an
+unknown format, nothing is written and the exit code is 65.`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'
   zooctl update /app/gzipped --decode auto -- sed 's/debug/info/'`,

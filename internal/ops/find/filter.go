@@ -149,11 +149,11 @@ func (f *Filter) Empty() {
 // ModifiedBefore requires data that was last changed before t.
 func (f *Filter) ModifiedBefore(t time.Time) {
 	f.wantsOld = true
-	f.IgnoreFuture(t)
+	f.NotModifiedSince(t)
 }
 
-// IgnoreFuture is like [Filter.ModifiedBefore], but does not count as a search for old znodes.
-func (f *Filter) IgnoreFuture(t time.Time) {
+// NotModifiedSince is like [Filter.ModifiedBefore], but does not count as a search for old znodes.
+func (f *Filter) NotModifiedSince(t time.Time) {
 	f.statConditions = append(f.statConditions, func(s *ops.Stat) bool { return s.Modified().Before(t) })
 }
 

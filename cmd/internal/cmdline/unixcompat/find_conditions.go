@@ -50,7 +50,7 @@ func FilterByMmin(f *find.Filter, text string) error {
 // is no minimum age.
 func requireAge(f *find.Filter, sign string, minutes int64) {
 	if sign == "" && minutes <= 0 {
-		f.IgnoreFuture(minutesAgo(minutes))
+		f.NotModifiedSince(minutesAgo(minutes))
 	} else {
 		f.ModifiedBefore(minutesAgo(minutes))
 	}

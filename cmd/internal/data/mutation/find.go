@@ -111,7 +111,7 @@ func (g *Gate) withoutZnodesInUse(targets []ops.Entry, isNamed map[string]bool) 
 	}
 
 	if len(ephemerals) > 0 {
-		g.Notice("--delete keeps " + zpath.Summarize(ephemerals) + ", because ephemeral znodes belong to running clients; to delete only such znodes, add --ephemeral")
+		g.Notice("--delete keeps " + zpath.Summarize(ephemerals) + ", because running clients own ephemeral znodes; --ephemeral selects them, which breaks held locks")
 	}
 	return slices.DeleteFunc(targets, func(e ops.Entry) bool { return inUse[e.Path] })
 }
