@@ -7,7 +7,7 @@
 # Each restart waits until the whole ensemble is healthy, so name all servers. The script stops if
 # that takes longer than WAIT. It needs no four-letter word that a stock zoo.cfg forbids.
 #
-# To add a server without dynamic reconfiguration, put it in every zoo.cfg, start it, and name it in
+# To add one server without dynamic reconfiguration, put it in every zoo.cfg, start it, and name it in
 # NEW instead. It is not restarted, and counts as a member only after the leader's restart.
 set -euo pipefail
 if [ $# -ne 1 ] || [ -z "$1" ]; then
@@ -16,6 +16,10 @@ if [ $# -ne 1 ] || [ -z "$1" ]; then
 fi
 restart=$1
 new=${NEW:-}
+if [[ $new == *,* ]]; then
+  echo "NEW must name one server: with two, the old and the new list can each have a majority" >&2
+  exit 64
+fi
 [ -z "$new" ] || old=${ZOOCTL_SERVERS:?must list the old servers}
 
 await_health() {
@@ -32,9 +36,9 @@ if [ "$(grep -cE $'\t(leader|follower)\t' "$state")" -lt 3 ]; then
 fi
 
 # A restarted server needs a majority of the new list, so the new server has to follow the leader first.
-for server in ${new//,/ }; do
-  ZOOCTL_SERVERS=$server zooctl exists / --connect-timeout "${WAIT:-5m}" > /dev/null
-done
+if [ -n "$new" ]; then
+  ZOOCTL_SERVERS=$new zooctl exists / --connect-timeout "${WAIT:-5m}" > /dev/null
+fi
 
 for server in $servers; do
   echo "restarting $server"

@@ -45,15 +45,59 @@ func startDefaultServers(t *testing.T) (servers []*apachetest.Server, addresses 
 	return servers, addresses
 }
 
-// writeUntil creates znodes with one session until ctx ends, and returns the names of the acknowledged ones.
-func writeUntil(ctx context.Context, conn *ops.Conn) (acknowledged []string) {
-	for i := 0; await.Sleep(ctx, 20*time.Millisecond); i++ {
-		name := fmt.Sprint("write-", i)
-		if _, err := conn.Create(ctx, "/"+name, nil, ops.CreateOptions{}); err == nil {
-			acknowledged = append(acknowledged, name)
+// writer is a client that keeps creating znodes with one session.
+type writer struct {
+	t    *testing.T
+	root string
+	stop func()
+
+	acknowledged []string // the names of the children of root
+}
+
+func startWriter(t *testing.T, root string, addresses []string) *writer {
+	t.Helper()
+	conn, err := ops.Dial(t.Context(), ops.Config{Servers: addresses, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	must.Get(conn.Create(t.Context(), root+"/session", nil, ops.CreateOptions{Ephemeral: true, Parents: true}))(t)
+
+	w := &writer{t: t, root: root}
+	writing, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		for i := 0; await.Sleep(writing, 50*time.Millisecond); i++ {
+			name := fmt.Sprint("write-", i)
+			if _, err := conn.Create(writing, root+"/"+name, nil, ops.CreateOptions{}); err == nil {
+				w.acknowledged = append(w.acknowledged, name)
+			}
+		}
+	})
+
+	// An ephemeral znode outlasts its client for a while, so only a request proves that the session is still in use.
+	w.stop = func() {
+		cancel()
+		running.Wait()
+		assert.NoError(t, conn.Sync(t.Context(), root), "the last request of the writer %s", root)
+	}
+	t.Cleanup(running.Wait)
+	return w
+}
+
+// stopAndCheck checks that the writer still has its session, and that each server has all acknowledged writes.
+func (w *writer) stopAndCheck(ws *workspace, addresses []string) {
+	w.t.Helper()
+	w.stop()
+	assert.NotEmpty(w.t, w.acknowledged, "acknowledged writes")
+	w.t.Logf("%d writes were acknowledged below %s", len(w.acknowledged), w.root)
+
+	for _, address := range addresses {
+		names := strings.Fields(must.Get(ws.run("zooctl", "-z", address, "ls", "--sync", w.root))(w.t))
+		for _, name := range append(w.acknowledged, "session") {
+			if !slices.Contains(names, name) {
+				w.t.Errorf("%s lacks %s/%s", address, w.root, name)
+			}
 		}
 	}
-	return acknowledged
 }
 
 func TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites(t *testing.T) {
@@ -63,36 +107,11 @@ func TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites(t *testing.T) {
 	ws := newWorkspaceOn(t, func(*testing.T, string) string { return strings.Join(addresses, ",") })
 	must.Get(ws.run("zooctl", "health", "-w", testwait.Timeout.String()))(t)
 
-	conn, err := ops.Dial(t.Context(), ops.Config{Servers: addresses, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
-	require.NoError(t, err)
-	defer func() { _ = conn.Close() }()
-	must.Get(conn.Create(t.Context(), "/writer", nil, ops.CreateOptions{Ephemeral: true}))(t)
-
-	writing, stop := context.WithCancel(t.Context())
-	var acknowledged []string
-	var writer sync.WaitGroup
-	writer.Go(func() { acknowledged = writeUntil(writing, conn) })
-	defer writer.Wait()
-	defer stop()
-
+	w := startWriter(t, "/writer", addresses)
 	roles := restartAll(t, ws, servers)
-	stop()
-	writer.Wait()
 
 	assert.Equal(t, []string{"follower", "follower", "leader"}, roles, "roles of the restarted servers")
-	assert.NotEmpty(t, acknowledged, "acknowledged writes")
-	t.Logf("%d writes were acknowledged", len(acknowledged))
-
-	for _, address := range addresses {
-		out, err := ws.run("zooctl", "-z", address, "ls", "--sync", "/")
-		require.NoError(t, err)
-		names := strings.Fields(out)
-		for _, name := range append(acknowledged, "writer") { // the ephemeral znode /writer proves that the session survived
-			if !slices.Contains(names, name) {
-				t.Errorf("%s lacks /%s", address, name)
-			}
-		}
-	}
+	w.stopAndCheck(ws, addresses)
 }
 
 // restartAll runs the example script restart-zookeeper.sh, which decides when to restart each server. restartAll

@@ -34,3 +34,11 @@ func TestRestartScriptPrintsUsageWithoutArguments(t *testing.T) {
 	assert.Error(t, err, "restart-zookeeper.sh without arguments")
 	assert.Regexp(t, "^usage: ", string(out), "output of restart-zookeeper.sh")
 }
+
+func TestRestartScriptAddsOnlyOneServerAtATime(t *testing.T) {
+	ws := newWorkspaceOn(t, func(*testing.T, string) string { return "" })
+	ws.env = append(ws.env, "NEW=127.0.0.1:1,127.0.0.1:2")
+
+	_, code := ws.exitCode("restart-zookeeper.sh", "true")
+	assert.Equal(t, 64, code, "exit code with two new servers")
+}
