@@ -24,6 +24,18 @@ func createWithQuota(t *testing.T, c *ops.Conn, path string) {
 	require.NoError(t, c.SetQuota(t.Context(), quota))
 }
 
+func TestSetQuotaReplacesTheLimitsOfAnInterruptedCall(t *testing.T) {
+	t.Parallel()
+
+	c := dial(t, clustertest.Start(t, 1))
+	must.Get(c.Create(t.Context(), "/zookeeper/quota/half/zookeeper_limits", []byte("count=1,bytes=-1"), ops.CreateOptions{Parents: true}))(t)
+	createWithQuota(t, c, "/half")
+
+	want := []ops.Quota{{Path: "/half", Znodes: 1, SoftZnodes: 5, SoftBytes: -1, HardZnodes: -1, HardBytes: -1}}
+	assert.Equal(t, want, must.Get(c.Quotas(t.Context(), "/half"))(t), "quotas")
+	assert.NoError(t, c.RemoveQuota(t.Context(), "/half"), "RemoveQuota")
+}
+
 func TestInterruptedRemoveQuotaChangesNothingOrFinishes(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()

@@ -133,6 +133,31 @@ func TestIdlePromptDoesNotWarnOfAnOwnerThatHasReturned(t *testing.T) {
 	assert.NotContains(t, d.output.String(), "ephemeral", "prompt")
 }
 
+func TestIdleSavesTheOtherSubtreesIfOneBecomesUnreadable(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	for _, private := range [][]string{{"/jobs/b/stage/1"}, {"/jobs/b"}, {"/jobs/a/config", "/jobs/b/config"}} {
+		f := newIdleFixture(t, servers)
+		f.addJobs()
+		before := f.snapshot()
+		setPerms := func(perms wire.Perm) {
+			for _, path := range private {
+				must.Get(f.other.SetACL(t.Context(), "/one"+path, []wire.ACL{{Scheme: "world", ID: "anyone", Perms: perms}}, ops.Any))(t)
+			}
+		}
+
+		d := &dialog{answer: "y", onQuestion: func() { setPerms(wire.PermAll &^ wire.PermRead) }}
+		f.expectExit(65, f.viaProxy(deleteIdleJobs), d)
+		assert.Equal(t, len(private), strings.Count(d.output.String(), "the subtree has changed"), "reports in:\n%s", &d.output)
+		assert.NotContains(t, d.output.String(), "cannot be undone", "output")
+		assert.Len(t, f.jobs(), len(private), "jobs that remain if %v cannot be read", private)
+
+		setPerms(wire.PermAll)
+		f.undo()
+		f.requireTree(before, "undo")
+	}
+}
+
 func TestIdleUndoRestoresAnACLThatChangedDuringThePrompt(t *testing.T) {
 	t.Parallel()
 	f := newIdleFixture(t, clustertest.Start(t, 1))
@@ -266,7 +291,7 @@ func TestIdleStopsDeletingALargeSubtreeAtTheFirstRefusal(t *testing.T) {
 	after := f.snapshot()
 	deleted := len(want.without("/jobs/c")) - len(after)
 	assert.Less(t, deleted, len(children)/2, "znodes deleted from the large subtree")
-	assert.Contains(t, output, fmt.Sprintf("too large for one transaction, and %d znodes were deleted there", deleted), "output")
+	assert.Contains(t, output, fmt.Sprintf("too large for one transaction, and %d znodes were deleted there; undo restores them", deleted), "output")
 	assert.NotContains(t, output, "rm -r", "output for a subtree that is in use")
 	assert.Equal(t, []string{"b"}, f.jobs(), "remaining jobs")
 

@@ -97,3 +97,31 @@
   new: ''
   package: ./cmd/internal/znode
   test: TestCopyWithoutACLsIsNotToldToIgnoreThem
+
+- promise: A cleanup by age keeps a held lock.
+  file: cmd/internal/data/mutation/find.go
+  old: err == nil && filter.SparesEphemerals()
+  new: err == nil && false
+  package: ./cmd/internal/znode
+  test: TestScript/cli/find_ephemerals
+
+- promise: A filter does not damage a compressed value.
+  file: cmd/internal/data/mutation/value.go
+  old: err == nil && content.IsDamagedCopy(old.Plain, data)
+  new: err == nil && false
+  package: ./cmd/internal/znode
+  test: TestScript/cli/compressed_values
+
+- promise: Undo never writes a hidden password hash.
+  file: internal/ops/journal/plan.go
+  old: 'case hidden >= 0:'
+  new: 'case hidden >= len(steps):'
+  package: ./cmd/internal/znode
+  test: TestScript/cli/hidden_hashes
+
+- promise: Undo raises the counter of a recreated container past the restored children.
+  file: internal/ops/journal/undo.go
+  old: s.keptParents = parentsOfSequentials(s.changes)
+  new: s.keptParents = nil
+  package: ./cmd/internal/znode
+  test: TestScript/cli/undo_parents

@@ -43,3 +43,14 @@ func TestLostQuorumIsReportedEvenIfOneServerRefusesConnections(t *testing.T) {
 	s.Servers[0].Err = nil
 	assert.NoError(t, CheckAnyServing(t.Context(), s))
 }
+
+func TestNoteNamesTheServersWithUnlistedWatches(t *testing.T) {
+	server := func(address string, watches float64) health.Server {
+		listed := map[int64]*health.Holding{1: {Watches: []string{"/w"}}}
+		return health.Server{Address: address, Metrics: map[string]float64{health.Watches: watches}, Holdings: listed}
+	}
+	sample := health.Sample{Servers: []health.Server{server("a:1", 1), server("b:1", 1001), server("c:1", 3)}}
+
+	p := sample.Picture()
+	assert.Contains(t, ClientNotes(p, p), "not seen: child watches (1000 on b:1, 2 on c:1), because servers count them but do not list them", "notes")
+}
