@@ -125,7 +125,7 @@ func (d *dialog) Write(b []byte) (int, error) {
 
 // run runs a command line and returns its exit code. It expands "~" to the home directory.
 func (o *operator) run(line string, d *dialog) int {
-	if strings.HasPrefix(line, "edit ") {
+	if startsChild(line) {
 		return o.runProcess(line, d)
 	}
 
@@ -147,6 +147,10 @@ func (o *operator) run(line string, d *dialog) int {
 		assert.NotContains(o.t, d.stdout.String(), marker, "stdout of %q should carry only the result", line)
 	}
 	return status
+}
+
+func startsChild(line string) bool {
+	return strings.HasPrefix(line, "edit ") || (strings.HasPrefix(line, "update ") && strings.Contains(line, " -- "))
 }
 
 // env returns the environment variables with which the test runs zooctl.
