@@ -337,14 +337,16 @@ func (c *Conn) Err() error {
 }
 
 // Cut drops the current connection but keeps the session, which reconnects to the next server. Use it when a
-// server stops responding.
+// server stops responding. It does nothing on ClickHouse Keeper, where the session would end with the connection.
 //
 // Most programs should use package recipes/lease instead.
 func (c *Conn) Cut() {
 	c.mu.Lock()
 	s := c.liveTransport
+	canResume := !endsWithConnection(c.session)
 	c.mu.Unlock()
-	if s != nil {
+
+	if s != nil && canResume {
 		s.disconnect()
 	}
 }

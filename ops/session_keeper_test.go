@@ -83,6 +83,36 @@ func TestSessionSurvivesReconnectOnZooKeeperWithCopyOfKeeperZnodes(t *testing.T)
 	assert.NoError(t, c.Err(), "state of the session")
 }
 
+func TestCutKeepsTheConnectionOnlyOnClickHouseKeeper(t *testing.T) {
+	t.Parallel()
+	server := testzk.First(clustertest.Start(t, 1))
+
+	for name, c := range map[string]struct {
+		rules       faultproxy.Rules
+		connections int32
+	}{
+		"Keeper":    {faultproxy.Keeper(false), 1},
+		"ZooKeeper": {faultproxy.Rules{}, 2},
+	} {
+		proxy := faultproxy.New(t, server, c.rules)
+		conn := dialProxy(t, proxy)
+		conn.Cut()
+
+		assert.NoError(t, conn.Sync(t.Context(), "/"), "Sync after Cut on %s", name)
+		assert.Equal(t, c.connections, proxy.Connections.Load(), "connections to %s", name)
+	}
+}
+
+func TestMemoryLimitOfClickHouseKeeperIsNamed(t *testing.T) {
+	t.Parallel()
+	rules := faultFirstRequests(1, wire.OpSetData, faultproxy.Fate{Code: -10})
+	c := dialProxy(t, faultproxy.New(t, testzk.First(clustertest.Start(t, 1)), rules))
+
+	_, err := c.Set(t.Context(), "/a", []byte("more"), ops.Any)
+	assert.ErrorContains(t, err, "ClickHouse Keeper is at its memory limit", "Set")
+	assert.NotErrorIs(t, err, ops.ErrOutcomeUnknown, "Set")
+}
+
 // leaderlessKeeper returns a proxy that refuses a ping like a ClickHouse Keeper server without a leader, if refuses
 // returns true for the ping's number.
 func leaderlessKeeper(t *testing.T, refuses func(ping int32) bool) (p *faultproxy.Proxy, pings *atomic.Int32) {

@@ -41,14 +41,19 @@ const minPingTimeout = 5 * time.Second
 // pingTimedOut reports whether an idle session should switch servers because its pings go unanswered, so
 // it may be missing watch events. It returns false while a request is pending, since the pings may be queued
 // behind that request.
+//
+// A session that cannot be resumed waits for the read timeout instead. ClickHouse Keeper may answer nothing for five
+// seconds while its leader changes.
 func (z *zkTransport) pingTimedOut() bool {
 	z.c.mu.Lock()
 	idle := len(z.c.pendingCalls) == 0
+	canResume := !endsWithConnection(z.c.session)
 	z.c.mu.Unlock()
+
 	limit := max(z.c.expiry.Budget().ReplyTimeout(), minPingTimeout)
 	z.mu.Lock()
 	defer z.mu.Unlock()
-	return idle && len(z.unansweredPings) > 1 && MonotonicNow()-z.unansweredPings[0] >= limit
+	return idle && canResume && len(z.unansweredPings) > 1 && MonotonicNow()-z.unansweredPings[0] >= limit
 }
 
 // pingSent records the time of a ping before it is written.

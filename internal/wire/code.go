@@ -41,6 +41,9 @@ const (
 	CodeThrottled                Code = -127
 )
 
+// CodeKeeperOutOfMemory is ClickHouse Keeper's reply to a write that adds data above its soft memory limit.
+const CodeKeeperOutOfMemory Code = -10
+
 var codeTexts = map[Code]string{
 	CodeOK:                       "ok",
 	CodeSystemError:              "system error at the server",
@@ -51,6 +54,7 @@ var codeTexts = map[Code]string{
 	CodeUnimplemented:            "the server does not know this operation",
 	CodeOperationTimeout:         "operation timed out at the server",
 	CodeBadArguments:             "bad arguments",
+	CodeKeeperOutOfMemory:        "ClickHouse Keeper is at its memory limit, and accepts no write that adds data",
 	CodeUnknownSession:           "unknown session",
 	CodeNewConfigNoQuorum:        "no quorum of the new configuration is connected and up to date",
 	CodeReconfigInProgress:       "another reconfiguration is in progress",
