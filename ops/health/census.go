@@ -11,7 +11,7 @@ import (
 )
 
 // nonVotingFollowers is the metric for how many SyncedFollowers are not in the member list. It exists since
-// ZooKeeper 3.6.
+// ZooKeeper 3.6. ClickHouse Keeper has it since 26.3, for learners that SyncedFollowers does not include.
 const nonVotingFollowers = "synced_non_voting_followers"
 
 // takeCensus sets p.Census, which records which members are up.
@@ -122,14 +122,18 @@ func (p *Picture) addLeaderInfo(c *quorum.Census) {
 
 	followers := leaders[i].Metrics[SyncedFollowers]
 	nonVoting, reported := leaders[i].Metrics[nonVotingFollowers]
-	if !reported {
+	isKeeper := strings.HasPrefix(leaders[i].Version, clickHousePrefix)
+	switch {
+	case !reported:
 		nonVoting = float64(len(p.nonMemberFollowers()))
+	case isKeeper: // it counts each server in only one of the two metrics
+		nonVoting = 0
 	}
 	synced := int(followers-nonVoting) + 1
 
 	// The releases of ClickHouse Keeper that lack the metric also count learners, and they count a stopped follower
 	// until its log lags far enough. Their number is only an upper bound.
-	if !reported && strings.HasPrefix(leaders[i].Version, clickHousePrefix) {
+	if !reported && isKeeper {
 		c.Synced = &quorum.Range{Min: 1, Max: synced}
 		return
 	}

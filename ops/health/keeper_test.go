@@ -64,7 +64,8 @@ func TestVerdictOnClickHouseKeeper(t *testing.T) {
 	t.Parallel()
 	const (
 		upperBound = "zk_synced_followers\t2\n"
-		exact      = "zk_synced_followers\t3\nzk_synced_non_voting_followers\t1\n"
+		exact      = "zk_synced_followers\t2\nzk_synced_non_voting_followers\t1\n" // since 26.3, learners are not followers
+		oneBehind  = "zk_synced_followers\t1\nzk_synced_non_voting_followers\t1\n"
 	)
 
 	for name, c := range map[string]struct {
@@ -80,6 +81,8 @@ func TestVerdictOnClickHouseKeeper(t *testing.T) {
 		"a voter or learner is down": {upperBound, []string{"leader", "follower", "stopped"}, health.Degraded, "2 to 3"},
 		"a voter is not listed":      {upperBound, []string{"leader", "follower"}, health.Unknown, "2 to 3"},
 		"the leader counts exactly":  {exact, []string{"leader", "follower"}, health.Healthy, "3"},
+		"only the leader is listed":  {exact, []string{"leader"}, health.Healthy, "3"},
+		"a learner hides no voter":   {oneBehind, []string{"leader", "follower"}, health.Degraded, "2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
