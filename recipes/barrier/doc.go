@@ -21,7 +21,8 @@
 // round, which causes a deadlock. Use a new path for every round that includes such clients.
 //
 // The package never opens or replaces a session; the caller owns the [ops.Conn]. If a call fails because the
-// session was lost, it can be retried with a new session.
+// session was lost, it can be retried with a new session. The retry first deletes the znode of the lost session,
+// which ClickHouse Keeper keeps until the session timeout.
 //
 // [ops.Conn]: https://pkg.go.dev/github.com/zooctl/zooctl/ops#Conn
 package barrier

@@ -51,14 +51,14 @@ type Options struct {
 // waiting processes uses another library, the round includes all waiting processes.
 //
 // If ctx is done first, this process is not counted, and the error is the cause of ctx. If the session is
-// lost, Enter can be called again with a new session. The error is [ErrOther] if other processes at the path
-// use a different n.
+// lost, Enter can be called again with a new session on the same servers, and the caller still counts once. The
+// error is [ErrOther] if other processes at the path use a different n.
 func Enter(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
 	return EnterWith(ctx, c, path, n, Options{})
 }
 
 // EnterWith is [Enter] with options.
-func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Options) (*Member, error) {
+func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Options) (_ *Member, err error) {
 	m := &Member{conn: c, path: path, n: n, id: opts.ID, namedRound: opts.NamedRound}
 	if opts.Halt {
 		m.peers = &haltingPeers{}
@@ -70,10 +70,16 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 	unmark := session.MarkBlocking(c)
 	defer unmark() // an admitted member cannot rejoin its round, so stepping aside would make it fail
 
+	record := beginWait(c, path, role{n: n, id: opts.ID, halts: opts.Halt})
+	defer func() { record.end(err) }()
+
 	for {
-		err := m.awaitPreviousRound(ctx)
+		err := record.deleteOrphans(ctx, c, path)
 		if err == nil {
-			err = m.create(ctx)
+			err = m.awaitPreviousRound(ctx)
+		}
+		if err == nil {
+			err = m.create(ctx, record)
 		}
 
 		isAdmitted := false
@@ -160,7 +166,7 @@ func (m *Member) isReadyInUse(ctx context.Context, children []string) (bool, err
 
 // create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to
 // retry.
-func (m *Member) create(ctx context.Context) error {
+func (m *Member) create(ctx context.Context, record *waitRecord) error {
 	name := recipelayout.NewBarrierGUID(m.n, m.id)
 	for isHaltingName(name) { // the prefix is reserved for halting members
 		name = recipelayout.NewBarrierGUID(m.n, m.id)
@@ -169,7 +175,7 @@ func (m *Member) create(ctx context.Context) error {
 		name = supervisorPrefix + name[len(supervisorPrefix):]
 	}
 
-	node := ops.Join(m.path, name)
+	node := ops.Join(m.path, record.beforeCreate(name))
 	for {
 		_, err := m.conn.Recipe(m.path).Create(ctx, node, m.nodeData(), ops.CreateOptions{Ephemeral: true})
 		if err == nil || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, ops.ErrNodeExists) {
@@ -183,6 +189,7 @@ func (m *Member) create(ctx context.Context) error {
 		}
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNodeExists):
+			record.created()
 			return nil
 		case ctx.Err() != nil:
 			return context.Cause(ctx)

@@ -38,6 +38,8 @@ type Meeting struct {
 	path string
 	n    int
 
+	record *waitRecord // of the latest call of Join
+
 	guid                  string // unique ID embedded in the name of this process's znode
 	node                  string // path of this process's znode; "" if it is not known to exist
 	sequence              int64  // sequence number of this process's znode; -1 if it has none
@@ -52,7 +54,7 @@ func NewMeeting(path string, n int) *Meeting { return &Meeting{path: path, n: n,
 
 // Join blocks until n processes have joined. After a success, the next call joins the next round. If the session
 // is lost during the wait, Join can be called again with a new session; it then checks whether this process was
-// already admitted.
+// already admitted. The process still counts once.
 //
 // The znode of each successful call lives as long as the session of c, and every round lists the znodes of the
 // earlier rounds, so the traffic per round grows. A program that joins many rounds should therefore replace its
@@ -66,7 +68,10 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 		return err
 	}
 
-	if err := m.joinOrWithdraw(ctx, c); err != nil {
+	m.record = beginWait(c, m.path, role{n: m.n, id: m.ID})
+	err := m.joinOrWithdraw(ctx, c)
+	m.record.end(err)
+	if err != nil {
 		return err
 	}
 
@@ -101,7 +106,11 @@ func (m *Meeting) joinOrWithdraw(ctx context.Context, c *ops.Conn) error {
 func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 	var deleted <-chan ops.Event // watch on this process's znode; nil while the znode is not known to exist
 	for {
+		// Delete the orphans before reading the state, which then shows whether a round has admitted one of them.
 		err := m.watchNode(ctx, c, &deleted)
+		if err == nil && deleted == nil {
+			err = m.record.deleteOrphans(ctx, c, m.path)
+		}
 		if err == nil {
 			var admitted bool
 			var change <-chan ops.Event
@@ -120,19 +129,24 @@ func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 }
 
 // watchNode sets *deleted to a watch on this process's znode, unless the watch is already set or the current
-// session owns no such znode.
+// session owns no such znode. It deletes the znode of an earlier session, which may have used other addresses.
 func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan ops.Event) error {
 	if err := m.findUnacknowledged(ctx, c); err != nil || *deleted != nil || m.node == "" {
 		return err
 	}
+
 	_, stat, ch, err := c.GetW(ctx, m.node)
-	if err == nil && stat.EphemeralOwner == c.SessionID() {
-		*deleted = ch
-	}
-	if errors.Is(err, ops.ErrNoNode) {
+	switch {
+	case errors.Is(err, ops.ErrNoNode):
 		return nil
+	case err != nil:
+		return err
+	case stat.EphemeralOwner != c.SessionID():
+		return c.DeleteSurely(ctx, m.node)
 	}
-	return err
+
+	*deleted = ch
+	return nil
 }
 
 // waitForEither waits for an event on either channel. If the event came from *deleted, it sets *deleted to
@@ -229,11 +243,12 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		}
 	}
 
-	// Reuse the GUID if an earlier request in this session got no reply. That request may still be applied and must not
-	// count twice.
-	if m.unackedSession != current {
+	// Reuse the GUID if an earlier request got no reply. That request may still be applied and must not count twice.
+	if m.unackedSession == 0 {
 		m.guid = recipelayout.NewBarrierGUID(m.n, m.ID)
 	}
+	m.guid = m.record.beforeCreate(m.guid)
+
 	m.node = ""
 	m.sequence = -1
 	m.parentCzxid = parent.Czxid
@@ -287,6 +302,8 @@ func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 
 func (m *Meeting) setNode(node string) error {
 	m.node, m.unackedSession = node, 0
+	m.record.created()
+
 	number, ok := recipelayout.ParseMeetingSequence(ops.Base(node))
 	if !ok || number == math.MaxInt32 { // once the counter is exhausted, Apache ZooKeeper keeps assigning MaxInt32
 		return pathConflictError(m.path, "the sequence numbers under this path are used up; delete it while no process waits")

@@ -38,7 +38,7 @@ func parseReady(data []byte, stat ops.Stat) (verdict string, admitted int64) {
 }
 
 // awaitOpening blocks until the barrier opens, and reports whether this member was admitted. It also returns
-// false if the member's znode was deleted.
+// false if the member's znode was deleted, or if a late request of an earlier session has created it.
 func (m *Member) awaitOpening(ctx context.Context) (isAdmitted bool, err error) {
 	var own ops.Stat
 	var deleted <-chan ops.Event
@@ -48,6 +48,9 @@ func (m *Member) awaitOpening(ctx context.Context) (isAdmitted bool, err error) 
 		var opened bool
 		if err = nil; deleted == nil {
 			_, own, deleted, err = m.conn.GetW(ctx, m.node)
+		}
+		if err == nil && own.EphemeralOwner != m.conn.SessionID() {
+			return false, nil
 		}
 		if err == nil {
 			opened, isAdmitted, change, err = m.checkOpened(ctx, own, created)
