@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -30,6 +31,29 @@ type Member struct {
 
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
+
+	lostSessions []int64 // the sessions that have ended during Stay, if Unique is set; protected by lostSessionsMu
+}
+
+// lostSessionsMu is not a field, because callers copy a Member.
+var lostSessionsMu sync.Mutex
+
+// recordLoss remembers the session of c if it has ended. ClickHouse Keeper keeps its znodes until the session timeout,
+// and the member must not mistake its own znode for another member's.
+func (m *Member) recordLoss(c *ops.Conn) {
+	if !m.Unique || c.Err() == nil {
+		return
+	}
+
+	lostSessionsMu.Lock()
+	defer lostSessionsMu.Unlock()
+	m.lostSessions = append(m.lostSessions, c.SessionID())
+}
+
+func (m *Member) hasLost(session int64) bool {
+	lostSessionsMu.Lock()
+	defer lostSessionsMu.Unlock()
+	return slices.Contains(m.lostSessions, session)
 }
 
 func (m *Member) id() string { return cmp.Or(m.ID, recipes.Who()) }
@@ -57,6 +81,8 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 	if err := ops.CheckPath(node); err != nil {
 		return &ops.Error{Op: "join", Path: node, Err: err}
 	}
+
+	defer m.recordLoss(c)
 
 	own := owned.NewNode(c, node)
 	defer own.Free()
@@ -122,7 +148,7 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 }
 
 // join creates the member's znode. If another member has that name, join waits until that member
-// has left, or fails if m.Unique is set.
+// has left, or fails if m.Unique is set. It always waits for a znode of the member's own lost session.
 func (m *Member) join(ctx context.Context, c *ops.Conn, node string, own *owned.Node) error {
 	errTaken := errtext.New(recipes.ErrBusy, "the group already has a member named %s", m.id())
 	warn := sync.OnceFunc(func() { m.notify("there is a member %s already; this one joins when it has gone", m.id()) })
@@ -137,7 +163,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string, own *owned.
 		}
 	}
 
-	err := reread.Until(ctx, m.Unique, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, err := c.Recipe(ops.Parent(node)).Create(ctx, node, m.Data, ops.CreateOptions{Ephemeral: true, Parents: true})
 		own.Record(err)
 		if !errors.Is(err, ops.ErrNodeExists) {
@@ -155,18 +181,13 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string, own *owned.
 			return true, nil, nil // created by an earlier request whose reply was lost
 		case stat.EphemeralOwner == 0:
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errPersistentZnode}
+		case m.Unique && !m.hasLost(stat.EphemeralOwner):
+			return false, nil, errTaken
 		}
 
-		if !m.Unique {
-			warn()
-		}
+		warn()
 		return false, gone, nil
 	})
-
-	if errors.Is(err, recipes.ErrBusy) {
-		return errTaken
-	}
-	return err
 }
 
 // monitor blocks until another client deletes the member's znode or the health check fails. After a failed

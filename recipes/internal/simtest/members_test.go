@@ -21,7 +21,7 @@ func TestGroupMembersRejoinAfterFaults(t *testing.T) {
 		n := w.Between(1, 3)
 		for i := range n {
 			w.StartService(fmt.Sprint("member", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
-				m := group.Member{ID: p.Name}
+				m := group.Member{ID: p.Name, Unique: p.Chance(0.5)} // its own lost session must not count as another member
 				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Stay(ctx, c, "/g") }))
 			})
 		}
