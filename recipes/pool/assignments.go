@@ -41,13 +41,14 @@ type assignmentSet struct {
 	closed  bool                   // the worker starts no more tasks
 	paused  bool                   // the health check forbids new tasks
 
-	addedWhilePaused chan struct{}
+	addedWhilePaused, addedAfterClose chan struct{}
 }
 
 func (s *assignmentSet) init() {
 	s.changed = sync.NewCond(&s.mu)
 	s.byID = make(map[string]*assignment)
 	s.addedWhilePaused = make(chan struct{}, 1)
+	s.addedAfterClose = make(chan struct{}, 1)
 }
 
 // close makes all current and future calls to next return nil. It reports whether this is the first call.
@@ -87,6 +88,9 @@ func (s *assignmentSet) add(j *assignment) {
 
 	if s.paused {
 		await.Notify(s.addedWhilePaused)
+	}
+	if s.closed {
+		await.Notify(s.addedAfterClose)
 	}
 }
 
@@ -247,7 +251,6 @@ func (w *worker) loadAssignments(ctx context.Context, fresh []string, version in
 			Try:          e.desc.Failed + e.desc.Later + 1,
 			Node:         w.descriptorPath(e),
 			Fence:        e.stat.Czxid,
-			Output:       w.settings.Output,
 		}
 		j.verifiedVersion.Store(version)
 		w.assignments.add(j)

@@ -342,9 +342,19 @@ func (d *dispatcher) resolveDependencies(ctx context.Context) error {
 // such as those that have just joined.
 func (d *dispatcher) rebalance(ctx context.Context) error {
 	for _, from := range d.overloadedWorkers() {
+		// A draining worker has no slots, so it counts as overloaded until it exits. Do not read it in every round.
+		if from.hasStartedAll() {
+			continue
+		}
+
 		list, err := d.readDescriptors(ctx, newEntries(from.name, sortedKeys(from.assigned)))
 		if err != nil {
 			return err
+		}
+		for _, e := range list {
+			if e.started() {
+				from.cacheDescriptor(e)
+			}
 		}
 
 		var all []wire.MultiOp

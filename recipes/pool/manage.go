@@ -60,7 +60,7 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 }
 
 // workersNamed returns the znode names of the workers with the given display names or znode names. If names
-// is empty, it returns all workers.
+// is empty, it returns all workers. A worker that has lost a session can have two znodes until that session expires.
 func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error) {
 	all, err := p.children(ctx, workersDir)
 	if err != nil || len(names) == 0 {
@@ -69,11 +69,11 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 
 	var chosen []string
 	for _, name := range names {
-		i := slices.IndexFunc(all, func(w string) bool { return w == name || recipelayout.WorkerName(w) == name })
-		if i < 0 {
+		matches := slices.DeleteFunc(slices.Clone(all), func(w string) bool { return w != name && recipelayout.WorkerName(w) != name })
+		if len(matches) == 0 {
 			return nil, errtext.New(ops.ErrNoNode, "there is no worker %q", name)
 		}
-		chosen = append(chosen, all[i])
+		chosen = append(chosen, matches...)
 	}
 	return chosen, nil
 }

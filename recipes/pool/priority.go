@@ -57,6 +57,16 @@ func (v *view) cutoffsFor(list []*taskEntry) priorityCutoffs {
 // hasQueuedTasks reports whether the worker has more tasks than slots.
 func (s *workerState) hasQueuedTasks() bool { return !s.exited && len(s.assigned) > s.profile.Slots }
 
+// hasStartedAll reports whether all of the worker's tasks are known to have started.
+func (s *workerState) hasStartedAll() bool {
+	for id := range s.assigned {
+		if known := s.descriptors[id]; known == nil || !known.started() {
+			return false
+		}
+	}
+	return true
+}
+
 // forEachMaybeQueued calls f for each task of every worker that has more tasks than slots, skipping tasks
 // that are known to have started. known is nil if the task's descriptor is not cached.
 func (v *view) forEachMaybeQueued(f func(m *workerState, id string, known *taskEntry)) {

@@ -251,11 +251,12 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	defer cancel()
 	w.assignments.setCancel(j, cancel)
 
+	j.Output = int(w.outputLimit.Load())
 	began := time.Now()
 	e, verdict, started := w.callDo(ctx, j.Job)
 
 	end := resultHeader{Order: j.entry.desc, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
-	if extra := len(e.Output) - w.settings.Output; extra > 0 {
+	if extra := len(e.Output) - j.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
 	}
 	o := &end.Order

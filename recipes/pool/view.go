@@ -277,6 +277,9 @@ func (v *view) readProfile(ctx context.Context, m *workerState) error {
 	if err == nil {
 		m.profile, _ = parseProfile(data) // an invalid profile has no slots, so the worker gets no tasks
 	}
+	if m.profile.Drain {
+		m.profile.Slots = 0 // lets rebalance move a task that was assigned just as the drain began
+	}
 	return v.markStaleOnEvent(&m.profileCache, events, err)
 }
 

@@ -101,9 +101,9 @@ type worker struct {
 	pool
 	WorkerOptions
 
-	settings    Settings
-	name        string // the worker's znode name under workers/ and given/
-	mayBeListed bool   // the request that creates those znodes has succeeded or got no reply
+	outputLimit atomic.Int64 // the pool's current Settings.Output
+	name        string       // the worker's znode name under workers/ and given/
+	mayBeListed bool         // the request that creates those znodes has succeeded or got no reply
 	profile     workerProfile
 	assignments assignmentSet
 	slots       job.Slots
@@ -127,7 +127,8 @@ type worker struct {
 //
 // The error is recipes.ErrBusy if another process has a worker with the same name. It is
 // ops.ErrSessionExpired if the session is lost. All calls to Do have returned by then. Close c, and call
-// Work again with a new session. Work closes c itself if it cannot delete the worker's znodes.
+// Work again with a new session. A worker that a [Drainer] has asked to exit returns nil instead, so that it does not
+// rejoin. Work closes c itself if it cannot delete the worker's znodes.
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
 	if opts.Do == nil {
 		return errtext.New(recipes.ErrBadData, "WorkerOptions.Do is not set")
@@ -135,10 +136,15 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 
 	for {
 		w := &worker{pool: newPool(c, path), WorkerOptions: opts, standing: job.NewStanding()}
-		if err := w.run(ctx); !errors.Is(err, job.ErrNoProcesses) {
+		err := w.run(ctx)
+		switch {
+		case w.drainedRemotely && errors.Is(err, ops.ErrSessionExpired):
+			// The request was stored in the worker's ephemeral znode, so a new session would not find it.
+			w.notify("%v; this worker was drained, so it does not rejoin", err)
+			return nil
+		case !errors.Is(err, job.ErrNoProcesses):
 			return err
-		}
-		if w.drainedRemotely {
+		case w.drainedRemotely:
 			return nil
 		}
 
@@ -198,7 +204,9 @@ func (w *worker) run(ctx context.Context) error {
 	helpers.Go(func() {
 		w.watchRemoteDrain(work, stop)
 		stopChecks()
+		w.returnUnstartedTasks(work)
 	})
+	helpers.Go(func() { w.watchSettings(work) })
 	helpers.Go(func() { w.watchAssignments(work, stop) })
 	if !opts.NeverLead {
 		helpers.Go(func() { w.campaign(work) })
@@ -266,16 +274,17 @@ func (w *worker) join(ctx context.Context) (err error) {
 		return err
 	}
 
-	_, w.settings, err = openPool(ctx, w.conn.Conn, w.path, mustExist)
+	_, settings, err := openPool(ctx, w.conn.Conn, w.path, mustExist)
 	if errors.Is(err, ops.ErrNoNode) {
 		// Create the pool. With UntilEmpty, warn about it, because the path may be a typo.
-		if _, w.settings, err = openPool(ctx, w.conn.Conn, w.path, mayCreate); err == nil && w.UntilEmpty {
+		if _, settings, err = openPool(ctx, w.conn.Conn, w.path, mayCreate); err == nil && w.UntilEmpty {
 			w.notify("there was no pool %s yet, so it has no tasks", w.path)
 		}
 	}
 	if err != nil {
 		return err
 	}
+	w.outputLimit.Store(int64(settings.Output))
 
 	host, err := os.Hostname()
 	if err != nil {
@@ -408,9 +417,31 @@ func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool,
 	return false
 }
 
+// watchSettings applies later calls of [Init] until ctx is done. While the settings cannot be read, the last ones stay
+// in effect.
+func (w *worker) watchSettings(ctx context.Context) {
+	read := func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		data, _, change, err := w.conn.GetW(ctx, w.path)
+		if err != nil {
+			return false, nil, err
+		}
+
+		if s, err := parseSettings(w.path, data); err == nil {
+			w.outputLimit.Store(int64(s.withDefaults().Output))
+		}
+		return false, change, nil
+	}
+
+	for {
+		_ = reread.Until(ctx, false, read) // the worker's other requests report the fault
+		if !await.Sleep(ctx, await.Jitter(w.conn.SessionTimeout())) {
+			return
+		}
+	}
+}
+
 // watchRemoteDrain watches the worker's znode until its Drain flag is set, for example by a [Drainer] in another
-// process. It then stops taking tasks and requeues the unstarted ones. It calls stop if the znode is deleted
-// first.
+// process. It then stops taking tasks. It calls stop if the znode is deleted first.
 func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause await.Backoff
 	for ctx.Err() == nil {
@@ -425,13 +456,25 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 
 		if current, _ := parseProfile(data); current.Drain {
 			w.drainedRemotely = w.assignments.close()
-			// The unstarted tasks should not have to wait for the running ones.
-			w.requeueTasks(session.WithoutFence(ctx), func(e *taskEntry) bool { return !e.started() })
 			return
 		}
 
 		select {
 		case <-events:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// returnUnstartedTasks requeues the tasks that a draining worker has not started, until ctx is done. They should not
+// have to wait for the running ones. The dispatcher may assign more before it sees the Drain flag, and would move
+// those only once another worker has nothing to do.
+func (w *worker) returnUnstartedTasks(ctx context.Context) {
+	for ctx.Err() == nil {
+		w.requeueTasks(session.WithoutFence(ctx), func(e *taskEntry) bool { return !e.started() })
+
+		select {
+		case <-w.assignments.addedAfterClose:
 		case <-ctx.Done():
 		}
 	}

@@ -22,9 +22,10 @@ func newPoolCancel(a *cli.App) *cobra.Command {
 		Short:      "Cancel waiting or running tasks",
 		Long: `Cancel waiting or running tasks.
 
-Cancelled tasks, and the tasks that depend on them, are marked dead (permanently failed). Running
-commands are terminated, starting with SIGTERM. Once a command has exited, its output is in the
-task's result, which 'pool wait --text' prints. Use 'pool submit --again' to retry cancelled tasks.
+Cancelled tasks are marked dead (permanently failed). A worker later marks the tasks that depend on
+them dead too. Running commands are terminated, starting with SIGTERM. Once a command has exited,
+its output is in the task's result, which 'pool wait --text' prints. Use 'pool submit --again' to
+retry cancelled tasks.
 
 Exit codes:
   66  one of the tasks had already finished; the other tasks were cancelled`,

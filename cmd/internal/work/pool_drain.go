@@ -26,7 +26,7 @@ func newPoolDrain(a *cli.App) *cobra.Command {
 
 zooctl drains the specified workers (by default, all workers) and waits for them to exit. Run 'pool
 status' to see the worker names. Tasks that a drained worker has not started are reassigned to other
-workers.
+workers. A worker that is disconnected can miss the request, and then rejoins with a new session.
 
 Exit codes:
   75  the -w timeout expired; the workers continue to drain`,

@@ -27,7 +27,8 @@ func newPoolInit(a *cli.App) *cobra.Command {
 		Short:      "Create a pool, or change its settings",
 		Long: `Create a pool with custom settings, or change the settings of an existing pool.
 
-Settings that you do not specify are unchanged. Existing tasks keep their attempt limit.`,
+Settings that you do not specify are unchanged. Existing tasks keep their attempt limit. A new
+--keep applies to the tasks that start afterwards.`,
 		Example: `  zooctl pool init /jobs --tries 3
   zooctl pool init /reports --keep 65536`,
 		Annotations: spec.Writes(spec.Znode),

@@ -24,7 +24,8 @@ func newQueueLen(a *cli.App) *cobra.Command {
 		Long: `Print the total number of items that are waiting, being processed or delayed.
 
 JSON output has a separate count for each state and for dead letters. Counting is fast even for a
-long queue.`,
+long queue. The "delayed" count can include items that are already due or were deleted with 'rm'.
+'queue ls' shows the exact states.`,
 		Example: `  zooctl queue len /todo
   zooctl queue len /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),

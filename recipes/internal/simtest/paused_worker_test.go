@@ -12,7 +12,6 @@ import (
 	sim "github.com/zooctl/zooctl/internal/testutil/simtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/wire"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -344,11 +343,7 @@ func TestPausedPoolWorkerReturnsALateAssignment(t *testing.T) {
 		b.push(0, 1)
 		b.sleep(1)
 
-		desc, _, err := b.w.Operator.Get(b.ctx, "/q/waiting/t0000")
-		b.w.Must(err)
-		b.w.Must(b.w.Operator.Delete(b.ctx, "/q/waiting/t0000", ops.Any))
-		createZnodes(b.ctx, b.w, desc, "/q/given/"+b.children("/q/workers")[0]+"/t0000")
-
+		b.assignLate("t0000", b.children("/q/workers")[0])
 		b.sleep(1)
 		b.exactly("waiting tasks", int64(len(b.children("/q/waiting"))), 1)
 		b.exactly("jobs", k.starts.Load(), 0)

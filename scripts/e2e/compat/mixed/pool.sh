@@ -49,6 +49,23 @@ await 'zooctl pool status /blocked -o json | grep -Eq "\"slots\": ?0"'
 kill -9 "$b"
 kill "$a" "$healthy"
 
+# A task that one version's dispatcher assigns as the other's worker begins to drain does not wait for the long task.
+# The script plays the dispatcher's late write.
+"$A" pool submit /deploy x --id long --tags b
+"$A" pool worker /deploy --name a -- false & a=$!
+"$B" pool worker /deploy --name b -j 2 --tags b --may-lead=false -- "${busy[@]}" long & b=$!
+await '[ -s long.began ]'
+exits 75 "$A" pool drain /deploy b -w 1s
+"$A" pool submit /deploy x --id late --tags b
+given=/deploy/given/$(zooctl ls /deploy/given | grep '^b\.')
+zooctl mv /deploy/waiting/late "$given/late"
+"$A" pool worker /deploy --name new --tags b --may-lead=false -- true & new=$!
+"$A" pool wait /deploy late -w 90s
+touch long.go
+wait "$b"
+"$A" pool wait /deploy -w 90s
+kill "$a" "$new"
+
 # One version's dispatcher continues with the dependencies that the other's has left.
 "$A" pool submit /join x --id slow --tags b
 "$A" pool submit /join x --id fast
