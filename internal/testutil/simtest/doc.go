@@ -24,6 +24,17 @@
 //
 // Some scenarios then lock clients out of the recipe for minutes.
 //
+// # Kinds of server
+//
+// The seeds take turns at three kinds of server. The environment variable SIM_SERVER selects one for all seeds.
+//
+//   - "zookeeper" has all features.
+//   - "keeper" imitates ClickHouse Keeper. It has no containers. A session ends with its connection, but keeps its
+//     znodes until the timeout.
+//   - "3.5" imitates ZooKeeper 3.5, which refuses multiRead and persistent watches, and then closes the connection.
+//
+// A scenario may exclude a kind only by naming a [Feature] that the kind lacks.
+//
 // # Scenarios
 //
 // Each test is one scenario, named after the guarantee that it checks. In every scenario, a client must make
@@ -54,6 +65,7 @@
 //
 //   - There is only one server, so there are no elections or lagging followers. 'make histories' and
 //     'make test-default-flags' cover those.
+//   - The imitation of Keeper covers its protocol, but not how it stores znodes. 'make test-clickhouse' covers that.
 //   - No subprocesses run, so the runner is not covered. Queue and pool workers call Go functions.
 //   - A transaction cannot compare a czxid. A client reads it one round trip before its write, and the
 //     operator never replaces a znode within that round trip. 'queue pop' relies on a watch instead, for at

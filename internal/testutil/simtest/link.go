@@ -33,6 +33,7 @@ const (
 type link struct {
 	world     *World
 	name      string
+	server    *serverKind
 	faultFree bool // no latency and no faults
 	meter     meter.Meter
 
@@ -70,6 +71,7 @@ func (p *Process) FixRoundTrip(d time.Duration) {
 // connection is a simulated TCP connection, with one pipe for each direction.
 type connection struct {
 	link                             *link
+	imitation                        imitation
 	requests, replies                *pipe
 	handshakeSent, handshakeAnswered bool // the first frame in each direction has no header
 }
@@ -96,7 +98,7 @@ func (l *link) stallEnd() time.Time {
 }
 
 func (l *link) dial(ctx context.Context) (net.Conn, error) {
-	c := &connection{link: l, requests: newPipe(l), replies: newPipe(l)}
+	c := &connection{link: l, imitation: imitation{kind: l.server}, requests: newPipe(l), replies: newPipe(l)}
 	l.mu.Lock()
 	down := time.Now().Before(l.downUntil)
 	if !down {
@@ -147,6 +149,12 @@ func (l *link) disconnect(d time.Duration) {
 }
 
 func (c *connection) sendReply(frame []byte) {
+	if c.handshakeAnswered {
+		frame = c.imitation.reply(frame)
+	} else {
+		frame = c.imitation.grant(frame)
+	}
+
 	if xid := int32At(frame, 4); c.handshakeAnswered && xid >= wire.XidNotification {
 		c.link.meter.CountReply(xid, len(frame))
 	}
@@ -180,7 +188,7 @@ func (c *connection) sendRequest(frame []byte) {
 	}
 
 	if fault != lostRequest {
-		c.requests.send(frame, isWrite)
+		c.requests.send(c.imitation.request(frame), isWrite)
 	}
 
 	switch fault {

@@ -44,21 +44,24 @@ type Scenario func(ctx context.Context, w *World)
 // Run runs a scenario once per random seed. The environment variable SIM_SEED sets the first seed, and
 // SIM_SEEDS sets the number of seeds. If only SIM_SEED is set, Run uses just that seed and logs all requests
 // on failure.
-func Run(t *testing.T, scenario Scenario) {
+//
+// The seed also chooses the kind of server, among those that have the features that the scenario needs.
+func Run(t *testing.T, scenario Scenario, needs ...Feature) {
 	t.Helper()
-	runSeeds(t, true, scenario)
+	runSeeds(t, true, scenario, needs)
 }
 
 // RunWithOwnFaults is like [Run], but leaves all faults to the scenario. Use it for a guarantee that holds only
 // under some faults.
-func RunWithOwnFaults(t *testing.T, scenario Scenario) {
+func RunWithOwnFaults(t *testing.T, scenario Scenario, needs ...Feature) {
 	t.Helper()
-	runSeeds(t, false, scenario)
+	runSeeds(t, false, scenario, needs)
 }
 
-func runSeeds(t *testing.T, faults bool, scenario Scenario) {
+func runSeeds(t *testing.T, faults bool, scenario Scenario, needs []Feature) {
 	t.Helper()
 	testkind.Embedded(t, "the simulator has a server of its own")
+	kinds := serverKinds(t, needs)
 	t.Parallel()
 	installSimulation()
 
@@ -75,22 +78,27 @@ func runSeeds(t *testing.T, faults bool, scenario Scenario) {
 	failures := 0
 	seed := first
 	for ; seed < first+count && failures < maxFailures; seed++ {
-		if report := runSeed(t, seed, count == 1, faults, scenario); report != "" {
+		kind := kindForSeed(kinds, seed)
+		if report := runSeed(t, seed, kind, count == 1, faults, scenario); report != "" {
 			failures++
-			t.Errorf("seed %d: %s\nrepeat it: SIM_SEED=%d go test -count=20 -failfast -run '^%s$' ./internal/testutil/simtest", seed, report, seed, t.Name())
+			t.Errorf("seed %d: %s\nrepeat it: SIM_SEED=%d SIM_SERVER=%s go test -count=20 -failfast -run '^%s$' ./recipes/internal/simtest",
+				seed, report, seed, kind.name, t.Name())
 		}
 	}
 	t.Logf("%d seeds from %d, %.0f a second", seed-first, first, float64(seed-first)/time.Since(began).Seconds())
 }
 
 // RunWithoutFaults runs a scenario once and injects no random faults, so that the scenario can count requests.
-func RunWithoutFaults(t *testing.T, scenario Scenario) {
+// SIM_SEED chooses only the kind of server, which is a current ZooKeeper by default.
+func RunWithoutFaults(t *testing.T, scenario Scenario, needs ...Feature) {
 	t.Helper()
 	testkind.Embedded(t, "the simulator has a server of its own")
+	kind := kindForSeed(serverKinds(t, needs), numberFromEnv(t, "SIM_SEED", 1))
 	t.Parallel()
 	installSimulation()
-	if report := runSeed(t, 1, false, false, scenario); report != "" {
-		t.Error(report)
+
+	if report := runSeed(t, 1, kind, false, false, scenario); report != "" {
+		t.Errorf("with SIM_SERVER=%s: %s", kind.name, report)
 	}
 }
 
@@ -109,7 +117,7 @@ func numberFromEnv(t *testing.T, name string, otherwise uint64) uint64 {
 
 // runSeed runs the scenario with one seed. It returns the failure message and the event log, or "" if the run
 // passed.
-func runSeed(t *testing.T, seed uint64, verbose, faults bool, scenario Scenario) (report string) {
+func runSeed(t *testing.T, seed uint64, kind *serverKind, verbose, faults bool, scenario Scenario) (report string) {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "zooctl-sim") // t.TempDir would keep every seed's directory until the test ends
 	if err != nil {
@@ -129,7 +137,7 @@ func runSeed(t *testing.T, seed uint64, verbose, faults bool, scenario Scenario)
 	_, _ = stream.Write([]byte(t.Name())) // writing to a hash cannot fail
 
 	synctest.Test(t, func(t *testing.T) {
-		w := &World{Dice: Dice{rand.New(rand.NewPCG(seed, stream.Sum64()))}, verbose: verbose}
+		w := &World{Dice: Dice{rand.New(rand.NewPCG(seed, stream.Sum64()))}, serverKind: kind, verbose: verbose}
 		w.ctx, w.stop = context.WithCancel(t.Context())
 		w.faultChance = []float64{0, 0.05, 0.15, 0.3}[w.Rand.IntN(4)]
 		if err := w.start(dir); err != nil {

@@ -36,6 +36,7 @@ type World struct {
 	verbose     bool // log reads too, and print the whole history on failure
 	faultChance float64
 	server      *server.Server
+	serverKind  *serverKind
 	listener    *listener
 	expired     sync.Map // the set of *ops.Conn expired by Process.Expire
 	clients     sync.WaitGroup
@@ -95,7 +96,7 @@ func (w *World) start(dir string) (err error) {
 		return err
 	}
 
-	addr := w.register(&link{world: w, name: "operator", faultFree: true})
+	addr := w.register(&link{world: w, name: "operator", server: currentZooKeeper, faultFree: true})
 	w.Operator, err = ops.Dial(w.ctx, ops.Config{Servers: []string{addr}, SessionTimeout: time.Hour, Auth: []ops.Auth{{Scheme: "digest", Data: []byte(super)}}})
 	w.began = time.Now()
 	return err
@@ -162,7 +163,7 @@ func (w *World) allProcesses() []*Process {
 func (w *World) newRand() *rand.Rand { return rand.New(rand.NewPCG(w.Rand.Uint64(), 0)) }
 
 func (w *World) spawn(group *sync.WaitGroup, name string, after time.Duration, f func(context.Context, *Process)) *Process {
-	l := &link{world: w, name: name, latencyRand: w.newRand(), faultRand: w.newRand(), faultsLeft: maxRequestFaults}
+	l := &link{world: w, name: name, server: w.serverKind, latencyRand: w.newRand(), faultRand: w.newRand(), faultsLeft: maxRequestFaults}
 	p := &Process{Dice: Dice{w.newRand()}, Name: name, world: w, link: l, addr: w.register(l)}
 
 	w.mu.Lock()

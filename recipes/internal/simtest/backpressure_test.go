@@ -22,7 +22,7 @@ type fullQueue struct {
 }
 
 // withFullQueue runs a scenario in a producer process, which has a handle on a full queue.
-func withFullQueue(t *testing.T, scenario func(f *fullQueue, p *sim.Process, q *queue.Queue)) {
+func withFullQueue(t *testing.T, scenario func(f *fullQueue, p *sim.Process, q *queue.Queue), needs ...sim.Feature) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		_, err := openQueue(w, w.Operator).PushInBatches(ctx, make([][]byte, queue.MaxEntries), queue.PushOptions{})
 		w.Must(err)
@@ -37,7 +37,7 @@ func withFullQueue(t *testing.T, scenario func(f *fullQueue, p *sim.Process, q *
 				return nil
 			}))
 		})
-	})
+	}, needs...)
 }
 
 func (f *fullQueue) list() []string {
@@ -175,5 +175,5 @@ func TestBlockedProducerKeepsWaitingDuringALongOutage(t *testing.T) {
 
 		n, err := q.Push(f.ctx, distinctItems(1), queue.PushOptions{Wait: 6 * sim.SessionTimeout})
 		f.wantResult(n, err, nil, queue.ErrFull)
-	})
+	}, sim.ResumableSessions)
 }

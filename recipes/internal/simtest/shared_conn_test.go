@@ -191,7 +191,7 @@ func endAtEachRoundTrip(ctx context.Context, w *sim.World, use sharedUse, end en
 }
 
 // forEachUse runs a scenario without random faults for each of sharedUses.
-func forEachUse(t *testing.T, scenario func(context.Context, *sim.World, sharedUse)) {
+func forEachUse(t *testing.T, scenario func(context.Context, *sim.World, sharedUse), needs ...sim.Feature) {
 	t.Helper()
 	t.Parallel()
 	for _, use := range sharedUses {
@@ -199,7 +199,7 @@ func forEachUse(t *testing.T, scenario func(context.Context, *sim.World, sharedU
 			if use.unixOnly {
 				testkind.Unix(t, "commands and lock files")
 			}
-			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) { scenario(ctx, w, use) })
+			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) { scenario(ctx, w, use) }, needs...)
 		})
 	}
 }
@@ -353,7 +353,7 @@ func TestGoroutinesShareQueueLikeSeparateClients(t *testing.T) {
 				return nil
 			})
 		})
-	})
+	}, sim.ResumableSessions)
 
 	if claims.Load() == 0 {
 		t.Error("no seed has claimed an item, want at least one")

@@ -33,11 +33,11 @@ type service struct {
 	conn *ops.Conn
 }
 
-func runService(t *testing.T, f func(context.Context, service)) {
+func runService(t *testing.T, f func(context.Context, service), needs ...sim.Feature) {
 	t.Helper()
 	sim.RunWithoutFaults(t, func(_ context.Context, w *sim.World) {
 		startService(w, func(ctx context.Context, p *sim.Process, c *ops.Conn) { f(ctx, service{w, p, c}) })
-	})
+	}, needs...)
 }
 
 // want fails the run unless err matches target, which may be nil.
@@ -120,6 +120,8 @@ func TestEndedItemLeavesNextClaimAlone(t *testing.T) {
 		},
 	}
 
+	needs := map[string][]sim.Feature{"unanswered Retry": {sim.ResumableSessions}}
+
 	for name, end := range endings {
 		for _, successor := range []string{"same Conn", "other Conn"} {
 			t.Run(name+"/"+successor, func(t *testing.T) {
@@ -142,7 +144,7 @@ func TestEndedItemLeavesNextClaimAlone(t *testing.T) {
 					s.want("Deliver", openQueue(s.World, s.conn).NewConsumer().Deliver(ctx, item, 1, deliver), queue.ErrNotClaimed)
 
 					s.want("Done of the next consumer", next.Done(ctx), nil)
-				})
+				}, needs[name]...)
 			})
 		}
 	}
@@ -239,7 +241,7 @@ func TestReleaseWaitsAtMostOneSessionTimeout(t *testing.T) {
 
 		s.want("Release", held.Release(ctx), context.DeadlineExceeded)
 		checkNotClosed(s.World, s.conn)
-	})
+	}, sim.ResumableSessions)
 }
 
 func TestHoldKeepsConnAfterLosingItsLock(t *testing.T) {
@@ -395,7 +397,7 @@ func TestInterruptedAttemptAtDeniedLockKeepsConn(t *testing.T) {
 			}
 			checkNotClosed(s.World, s.conn)
 		}
-	})
+	}, sim.EphemeralLists)
 }
 
 // Unlike in the previous test, the znode is created. It cannot be deleted, so it must go with the session.
@@ -453,5 +455,5 @@ func TestWorkerThatGivesUpDuringOutageClosesConn(t *testing.T) {
 			use.run(ctx, &recipeCall{w: w, p: p, conn: c, path: "/r"})
 			service{w, p, c}.want("Conn.Err after the worker has given up", c.Err(), ops.ErrClosed)
 		})
-	})
+	}, sim.ResumableSessions)
 }
