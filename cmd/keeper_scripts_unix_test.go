@@ -59,7 +59,34 @@ func TestKeeperScripts(t *testing.T) {
 		return
 	}
 
-	var scripts []string
+	ensemble.Run(t, "cli", false, keeperScripts(t))
+}
+
+// watchesOrCopies matches a script with a command that uses persistent watches if the servers have them.
+var watchesOrCopies = regexp.MustCompile(`(?m)^[^#\n]*\bzooctl (.* )?(watch|wait|mirror|export|import|apply|cp|mv|diff)\b|addWatch`)
+
+// needPersistentWatches lists the scripts that cannot pass on ClickHouse Keeper 26.9.
+var needPersistentWatches = []string{
+	"changing_tree.txtar", // exports a subtree that is never quiet
+}
+
+// TestScriptsOnOldKeeper repeats the scripts that watch or copy with the feature flags of ClickHouse Keeper 26.9.
+func TestScriptsOnOldKeeper(t *testing.T) {
+	testkind.Keeper(t)
+	if !testkind.Nightly() {
+		t.Skip("repeats the scripts of TestKeeperScripts: 'make nightly' runs it")
+	}
+
+	scripts := slices.DeleteFunc(keeperScripts(t), func(file string) bool {
+		return slices.Contains(needPersistentWatches, filepath.Base(file)) || !watchesOrCopies.Match(must.Get(os.ReadFile(file))(t))
+	})
+	require.NotEmpty(t, scripts, "scripts that watch or copy")
+	scripttest.StartOldKeeper(t).Run(t, "cli", false, scripts)
+}
+
+// keeperScripts returns the test scripts that must pass on ClickHouse Keeper.
+func keeperScripts(t *testing.T) (scripts []string) {
+	t.Helper()
 	for _, dir := range []string{"testdata/keeper", "testdata/script", "internal/*/testdata/script"} {
 		files := must.Get(filepath.Glob(dir + "/*.txtar"))(t)
 		require.NotEmpty(t, files, "scripts in %s", dir)
@@ -75,7 +102,7 @@ func TestKeeperScripts(t *testing.T) {
 	if !testkind.Nightly() {
 		scripts = slices.DeleteFunc(scripts, func(file string) bool { return testkind.ScriptMarkers(t, file).Tier == "timed" })
 	}
-	ensemble.Run(t, "cli", false, scripts)
+	return scripts
 }
 
 // TestKeeperExceptionsStillFail keeps scripts that have begun to pass out of testdata/keeper_exceptions.txt.

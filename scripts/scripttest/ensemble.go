@@ -14,6 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -21,10 +23,11 @@ import (
 // Ensemble provides the servers for scripts. On the embedded engine, each script gets its own servers. Apache
 // ZooKeeper takes seconds to start, so its scripts share three servers. Every script runs in its own chroot.
 type Ensemble struct {
-	engine string
-	keeper bool         // each script gets its own ClickHouse Keeper
-	shared string       // connection string of the shared servers; empty on the embedded engine
-	inUse  sync.RWMutex // held by scripts that use the shared servers
+	engine      string
+	keeper      bool         // each script gets its own ClickHouse Keeper
+	keeperFlags string       // if set, replaces that Keeper's feature flags
+	shared      string       // connection string of the shared servers; empty on the embedded engine
+	inUse       sync.RWMutex // held by scripts that use the shared servers
 }
 
 // Start returns an Ensemble that can be used until the test finishes. ZOOCTL_TEST_ENGINE selects the engine
@@ -47,10 +50,29 @@ func StartKeeper(t *testing.T) *Ensemble {
 	return &Ensemble{engine: "embedded", keeper: true}
 }
 
+// StartOldKeeper is like StartKeeper, but a proxy shows the feature flags of release 26.9, so that clients do without
+// persistent watches. No real server of that release is available.
+func StartOldKeeper(t *testing.T) *Ensemble {
+	t.Helper()
+	e := StartKeeper(t)
+	e.keeperFlags = "\xff\x72"
+	return e
+}
+
+// showKeeperFlags is a proxy rule that answers the read of Keeper's feature flags.
+func (e *Ensemble) showKeeperFlags(r faultproxy.Request) faultproxy.Fate {
+	if r.Op != wire.OpGetData || r.Path != "/keeper/feature_flags" {
+		return faultproxy.Fate{}
+	}
+	return faultproxy.Fate{Body: &wire.GetDataResponse{Data: []byte(e.keeperFlags)}}
+}
+
 // acquire returns the connection string of servers that a script can use until its test t finishes.
 func (e *Ensemble) acquire(t testing.TB, markers testkind.Markers) string {
 	t.Helper()
 	switch {
+	case e.keeperFlags != "":
+		return faultproxy.New(t, testkeeper.Start(t).Addr, faultproxy.Rules{Request: e.showKeeperFlags}).Addr
 	case e.keeper:
 		return testkeeper.Start(t).Addr
 	case e.shared != "":
