@@ -85,6 +85,10 @@ func (r *sessionReporter) onSessionOpened(sessions *cli.Sessions, conn *ops.Conn
 		return // unlikely: the session was just opened with these settings
 	}
 
+	// ZooKeeper 3.5 closes the connection at the first lookup, which must not catch the command's write in flight.
+	// The session sends no further lookups to such servers.
+	r.ephemerals(conn, nil)
+
 	// Make the session current now rather than at the next prompt, since the command may run for a long time.
 	if !sessions.NamesEnsemble() {
 		r.afterCommand(conn)

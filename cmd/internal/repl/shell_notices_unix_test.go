@@ -14,6 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
+	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -72,6 +74,34 @@ func TestSessionExpiryNoticeListsLostEphemerals(t *testing.T) {
 
 	w.Send("\x03ls /\r")
 	w.Shows("zookeeper/\n")
+
+	w.Send("exit\r")
+	w.Ends()
+}
+
+// ZooKeeper 3.5 closes the connection when the shell asks for its ephemeral znodes. A write on that connection may lose
+// its reply.
+func TestFirstWriteOfTheShellSucceedsOnZooKeeper35(t *testing.T) {
+	t.Parallel()
+	hasHungUp := false
+	wasRefused := false
+	proxy := faultproxy.New(t, testzk.First(clustertest.Start(t, 1)), faultproxy.Rules{
+		Connect: func(*wire.ConnectRequest) *wire.ConnectResponse {
+			hasHungUp = wasRefused
+			return nil
+		},
+		Request: func(r faultproxy.Request) faultproxy.Fate {
+			if r.Op == wire.OpGetEphemerals {
+				wasRefused = true
+				return faultproxy.Fate{Code: wire.CodeUnimplemented}
+			}
+			return faultproxy.Fate{CutReply: r.Op.IsWrite() && !hasHungUp}
+		},
+	})
+
+	w := shellOn(t, proxy.Addr)
+	w.Send("create -s /n- x\r")
+	w.Shows("\n/n-0")
 
 	w.Send("exit\r")
 	w.Ends()
