@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -92,6 +93,8 @@ func (c *client) registerWatch(path string, w watch) watch {
 	return w
 }
 
+var errNoPersistentWatches = errtext.New(ops.ErrUnsupported, "the servers do not support persistent watches, which need ZooKeeper 3.6 or ClickHouse Keeper 26.10")
+
 // addWatch prints all changes of a znode or its subtree, using a separate session.
 func addWatch(ctx context.Context, c *client, line parsedArgs) error {
 	path, kind := line.args[0], byte('r')
@@ -111,6 +114,9 @@ func addWatch(ctx context.Context, c *client, line parsedArgs) error {
 		return err
 	}
 	tail, err := conn.Tail(context.WithoutCancel(ctx), []string{path}, kind == 'r') // stopped by closing the session
+	if err == nil && !tail.Stays() {
+		err = &ops.Error{Op: "addWatch", Path: path, Err: errNoPersistentWatches}
+	}
 	if err != nil {
 		_ = conn.Close() // the session is unused
 		return err

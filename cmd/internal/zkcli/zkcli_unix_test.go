@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -65,4 +66,15 @@ func TestInteractiveZkCliSanitizesItsOutput(t *testing.T) {
 
 	w.Send("exit\r")
 	w.Ends()
+}
+
+func TestAddWatchFailsWithoutPersistentWatches(t *testing.T) {
+	t.Parallel()
+	servers := testzk.First(clustertest.Start(t, 1))
+	oldKeeper := faultproxy.New(t, servers, faultproxy.Keeper(false)).Addr
+
+	out := cmdtest.Run(t, 1, oldKeeper, "zkcli", "-server", oldKeeper, "addWatch", "/a")
+	assert.Contains(t, out, "do not support persistent watches", "output of addWatch")
+
+	cmdtest.Run(t, 0, servers, "zkcli", "-server", servers, "addWatch", "/a")
 }
