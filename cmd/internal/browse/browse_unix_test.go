@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -20,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -110,6 +112,37 @@ func TestBrowseShowsChangesByOtherClients(t *testing.T) {
 	require.NoError(t, conn.Delete(t.Context(), "/app/new", ops.Any))
 	s.Hides("new")
 	s.Shows("│ /zookeeper") // the selection moves to the next znode
+
+	s.Send("\x03")
+	s.Ends()
+}
+
+// The browser reads an expanded znode between its deletion and its recreation, but the parent's listing never misses it.
+func TestBrowseFollowsAnExpandedZnodeThatIsRecreated(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	conn := testzk.Dial(t, servers)
+	createZnodes(t, conn, map[string]string{"/app/earlier": ""})
+
+	var isMissing atomic.Bool
+	proxy := faultproxy.New(t, testzk.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Op == wire.OpGetChildren2 && r.Path == "/app" && isMissing.Swap(false) {
+			return faultproxy.Fate{Code: wire.CodeNoNode}
+		}
+		return faultproxy.Fate{}
+	}})
+	s := browse(t, 80, 24, proxy.Addr, "", "/app")
+	s.Shows("earlier")
+
+	isMissing.Store(true)
+	must.Get(conn.Multi(t.Context(), []wire.MultiOp{
+		ops.DeleteOp("/app/earlier", ops.Any),
+		ops.DeleteOp("/app", ops.Any),
+		ops.CreateOp("/app", nil, ops.CreateOptions{}),
+		ops.CreateOp("/app/later", nil, ops.CreateOptions{}),
+	}))(t)
+	s.Shows("later")
+	s.Hides("earlier")
+	assert.False(t, isMissing.Load(), "the browser has not found the znode missing")
 
 	s.Send("\x03")
 	s.Ends()

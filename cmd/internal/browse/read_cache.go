@@ -2,7 +2,6 @@ package browse
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -156,7 +155,7 @@ func isZnodeError(err error) bool {
 	return err != nil && failures.Add(err) == nil
 }
 
-// watchChildren keeps d's child list up to date until d is collapsed or its znode is deleted.
+// watchChildren keeps d's child list up to date until d is collapsed or its parent no longer lists it.
 func (p *page) watchChildren(d *branch) {
 	p.window.Do(func(ctx context.Context) func() {
 		var list children.List
@@ -178,10 +177,8 @@ func (p *page) watchChildren(d *branch) {
 				d.setChildren(all)
 				p.refresh()
 			case isZnodeError(err):
+				// Keep reading a missing znode too. It may be recreated before its parent is listed again.
 				d.err = err
-				if errors.Is(err, ops.ErrNoNode) {
-					return // the parent's watch removes the row
-				}
 			default:
 				p.cache.err = err
 			}
