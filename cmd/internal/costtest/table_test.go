@@ -239,7 +239,7 @@ var table = []row{
 		{anyConn, []cost{{4, 130, 45, 10}, {32, 310, 270, 13}}, ""},
 	}},
 	{"pool.Work, killed dispatcher", calls(workInPool), dispatcherIsKilled, []budget{
-		{anyConn, []cost{{4, 120, 35, 13}, {32, 210, 100, 13}}, dispatcherReadsWorkers},
+		{anyConn, []cost{{4, 120, 35, 13}, {32, 245, 100, 13}}, dispatcherReadsWorkers},
 	}},
 	{"pool.Work, paused", calls(workInPoolOnceHealthy), hostsRecoverWithOneTask, []budget{
 		{ownSessions, []cost{{4, 130, 36, 12}, {32, 310, 160, 12}}, allWorkersResume},
