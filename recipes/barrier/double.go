@@ -51,8 +51,9 @@ type Options struct {
 // waiting processes uses another library, the round includes all waiting processes.
 //
 // If ctx is done first, this process is not counted, and the error is the cause of ctx. If the session is
-// lost, Enter can be called again with a new session on the same servers, and the caller still counts once. The
-// error is [ErrOther] if other processes at the path use a different n.
+// lost, Enter can be called again with a new session on the same servers, and the caller still counts once. If a round
+// has opened meanwhile and still counts the lost session, the error is [runner.ErrNoLease]. The error is [ErrOther] if
+// other processes at the path use a different n.
 func Enter(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
 	return EnterWith(ctx, c, path, n, Options{})
 }
@@ -74,7 +75,10 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 	defer func() { record.end(err) }()
 
 	for {
-		err := record.deleteOrphans(ctx, c, path)
+		err := m.checkMissedRound(ctx, record)
+		if err == nil {
+			err = record.deleteOrphans(ctx, c, path)
+		}
 		if err == nil {
 			err = m.awaitPreviousRound(ctx)
 		}

@@ -68,6 +68,10 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 		return err
 	}
 
+	if m.record != nil && !m.record.reclaim() { // the znode with the old GUID is another Meeting's
+		m.guid = recipelayout.NewBarrierGUID(m.n, m.ID)
+	}
+
 	m.record = beginWait(c, m.path, role{n: m.n, id: m.ID})
 	err := m.joinOrWithdraw(ctx, c)
 	m.record.end(err)
@@ -142,7 +146,7 @@ func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan op
 	case err != nil:
 		return err
 	case stat.EphemeralOwner != c.SessionID():
-		return c.DeleteSurely(ctx, m.node)
+		return deleteOrOutwait(ctx, c, m.node)
 	}
 
 	*deleted = ch

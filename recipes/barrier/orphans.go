@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
@@ -26,14 +27,16 @@ type waitRecord struct {
 	servers []string
 	path    string // includes the chroot
 	role    role
+	session int64
 	lost    <-chan struct{} // closed when the session has ended
 
 	// Protected by waits.mu:
 	guid       string // the start of the znode's name; "" before the first create request
 	unanswered bool   // a create request with guid may still be applied
+	takenOver  bool   // another wait uses guid now
 }
 
-// role has everything that a znode's GUID encodes.
+// role holds the settings that a znode's GUID encodes.
 type role struct {
 	n     int
 	id    string
@@ -46,9 +49,13 @@ var waits struct {
 	all []*waitRecord
 }
 
+// maxOrphanAge limits how long a record is kept for a caller that never waits again. It is far above any session
+// timeout, because sessions do not expire during an outage.
+const maxOrphanAge = 24 * time.Hour
+
 // beginWait records a wait at the barrier at path. The caller must call end.
 func beginWait(c *ops.Conn, path string, as role) *waitRecord {
-	r := &waitRecord{servers: c.SessionHandle().Servers, path: c.Absolute(path), role: as, lost: c.Lost()}
+	r := &waitRecord{servers: c.SessionHandle().Servers, path: c.Absolute(path), role: as, session: c.SessionID(), lost: c.Lost()}
 
 	waits.mu.Lock()
 	defer waits.mu.Unlock()
@@ -64,10 +71,30 @@ func (r *waitRecord) end(err error) {
 	mayBeOrphan := err != nil && r.guid != "" && await.IsClosed(r.lost)
 	if !mayBeOrphan {
 		r.discardLocked()
+		return
 	}
+
+	time.AfterFunc(maxOrphanAge, func() { r.discard() })
 }
 
-// discardLocked removes the record, and reports whether it was still there. The caller must hold waits.mu.
+// reclaim keeps other waits from taking over the GUID of a wait that has ended, because its own caller continues to
+// use it. It reports false if that has already happened.
+func (r *waitRecord) reclaim() bool {
+	waits.mu.Lock()
+	defer waits.mu.Unlock()
+
+	r.unanswered = false
+	return !r.takenOver
+}
+
+// discard removes the record, and reports whether it was still there.
+func (r *waitRecord) discard() bool {
+	waits.mu.Lock()
+	defer waits.mu.Unlock()
+	return r.discardLocked()
+}
+
+// discardLocked is like discard, for a caller that holds waits.mu.
 func (r *waitRecord) discardLocked() bool {
 	i := slices.Index(waits.all, r)
 	if i >= 0 {
@@ -76,8 +103,8 @@ func (r *waitRecord) discardLocked() bool {
 	return i >= 0
 }
 
-// beforeCreate returns the GUID for a create request. That is fresh, unless an earlier request may still be applied.
-// The two requests then use the same GUID, so that they count once.
+// beforeCreate returns the GUID for a create request. If an earlier request may still be applied, it returns the GUID
+// of that request, so that the two count once. Otherwise it returns its argument.
 func (r *waitRecord) beforeCreate(fresh string) string {
 	waits.mu.Lock()
 	defer waits.mu.Unlock()
@@ -120,14 +147,30 @@ func (r *waitRecord) deleteOrphans(ctx context.Context, c *ops.Conn, path string
 			}
 		}
 
-		// DeleteSurely also succeeds if the session has ended.
-		if err := cmp.Or(c.DeleteSurely(ctx, nodes...), c.Err()); err != nil {
+		if err := deleteOrOutwait(ctx, c, nodes...); err != nil {
 			return false, nil, err
 		}
 
 		for _, o := range orphans {
 			wasListed := slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, o.guid) })
-			r.succeed(o.record, wasListed)
+			r.takeOver(o.record, wasListed)
+		}
+		return true, nil, nil
+	})
+}
+
+// deleteOrOutwait deletes orphans. Without the permission for that, it waits until their sessions have expired.
+func deleteOrOutwait(ctx context.Context, c *ops.Conn, nodes ...string) error {
+	err := c.DeleteSurely(ctx, nodes...)
+	if !errors.Is(err, ops.ErrNoAuth) {
+		return cmp.Or(err, c.Err()) // DeleteSurely also succeeds if the session of c has ended
+	}
+
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		for _, node := range nodes {
+			if _, _, change, err := c.GetW(ctx, node); !errors.Is(err, ops.ErrNoNode) {
+				return false, change, err
+			}
 		}
 		return true, nil, nil
 	})
@@ -154,14 +197,15 @@ func (r *waitRecord) orphans() (found []orphan) {
 	return found
 }
 
-// succeed discards the record of an earlier wait that has no znode now. If a slow server may yet apply its create
+// takeOver discards the record of an earlier wait that has no znode now. If a slow server may yet apply its create
 // request, r takes over its GUID.
-func (r *waitRecord) succeed(earlier *waitRecord, hadZnode bool) {
+func (r *waitRecord) takeOver(earlier *waitRecord, hadZnode bool) {
 	waits.mu.Lock()
 	defer waits.mu.Unlock()
 
 	mayAppear := earlier.discardLocked() && earlier.unanswered && !hadZnode
 	if mayAppear && earlier.role == r.role && !r.unanswered {
 		r.guid, r.unanswered = earlier.guid, true
+		earlier.takenOver = true
 	}
 }

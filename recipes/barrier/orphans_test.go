@@ -2,6 +2,8 @@ package barrier_test
 
 import (
 	"context"
+	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -14,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // The tests in this file imitate ClickHouse Keeper, where the znodes of a session outlive its connection.
@@ -137,6 +140,81 @@ func TestLateCreateOfALostSessionDoesNotCountAgain(t *testing.T) {
 	})
 }
 
+// The first Meeting to return finds the unanswered request of the second. They must not end up with the same znode.
+func TestReusedMeetingsOnOneConnRemainSeparateMembers(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	other := testzk.Dial(t, s)
+
+	var cutsCreate atomic.Bool
+	rules := faultproxy.Keeper(true)
+	usual := rules.Request
+	rules.Request = func(r faultproxy.Request) faultproxy.Fate {
+		if (r.Op == wire.OpCreate || r.Op == wire.OpMulti) && cutsCreate.Swap(false) {
+			return faultproxy.Fate{Cut: true}
+		}
+		return usual(r)
+	}
+	keeper := faultproxy.New(t, s, rules)
+
+	first, second := barrier.NewMeeting("/b", 2), barrier.NewMeeting("/b", 2)
+	join := func(m *barrier.Meeting, c *ops.Conn) <-chan error {
+		return runAsync(t, func(ctx context.Context) error { return m.Join(ctx, c) })
+	}
+
+	c := testzk.Dial(t, keeper.Addr)
+	done := join(first, c)
+	awaitChildren(t, other, "/b", 1)
+	cutsCreate.Store(true)
+	require.Error(t, <-join(second, c), "Join whose create request got no reply")
+	require.Error(t, <-done, "Join on the lost session")
+
+	c = testzk.Dial(t, keeper.Addr)
+	done = join(first, c)
+	awaitOnlyOwner(t, other, "/b", c, 1)
+	require.NoError(t, <-join(second, c), "second Join on the new session")
+	require.NoError(t, <-done, "first Join on the new session")
+}
+
+func TestProcessThatMayNotDeleteItsOrphanWaitsForItsExpiry(t *testing.T) {
+	t.Parallel()
+
+	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
+		var isDenied, wasDenied atomic.Bool
+		rules := faultproxy.Keeper(true)
+		usual := rules.Request
+		rules.Request = func(r faultproxy.Request) faultproxy.Fate {
+			isDelete := r.Op == wire.OpDelete || slices.ContainsFunc(r.Ops, func(o wire.MultiOp) bool { return o.Op == wire.OpDelete })
+			if isDelete && isDenied.Load() {
+				wasDenied.Store(true)
+				return faultproxy.Fate{Code: wire.CodeNoAuth}
+			}
+			return usual(r)
+		}
+		keeper := faultproxy.New(t, testzk.First(s), rules)
+		other := testzk.Dial(t, s)
+
+		lost := enter(testzk.Dial(t, keeper.Addr), 2)
+		awaitChildren(t, other, path, 1)
+		orphan := ops.Join(path, clustertest.Children(t, other, path)[0])
+		keeper.Sever()
+		require.Error(t, <-lost.done, "wait on the lost session")
+
+		isDenied.Store(true)
+		c := testzk.Dial(t, keeper.Addr)
+		again := enter(c, 2)
+		testwait.Until(t, "the deletion is denied", wasDenied.Load)
+		require.NoError(t, other.Delete(t.Context(), orphan, ops.Any), "deleting the orphan, as its expiry would")
+		awaitOnlyOwner(t, other, path, c, 1)
+
+		isDenied.Store(false)
+		last := enter(other, 2)
+		again.awaitPassed(t)
+		last.awaitPassed(t)
+		leaveAll(t, again, last)
+	})
+}
+
 func TestMeetingDeletesItsOrphanThroughAnotherAddress(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -154,6 +232,42 @@ func TestMeetingDeletesItsOrphanThroughAnotherAddress(t *testing.T) {
 
 	require.NoError(t, barrier.NewMeeting("/b", 2).Join(t.Context(), c), "Join of the second process")
 	require.NoError(t, <-done, "Join with the new session")
+}
+
+func TestMemberThatHasMissedItsRoundDoesNotEnterTheNext(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	keeper := faultproxy.New(t, s, faultproxy.Keeper(true))
+	other := testzk.Dial(t, s)
+	enter := func(c *ops.Conn) <-chan error {
+		return runAsync(t, func(ctx context.Context) error {
+			m, err := barrier.Enter(ctx, c, "/b", 3)
+			if err != nil {
+				return err
+			}
+			return m.Leave(ctx)
+		})
+	}
+
+	c := testzk.Dial(t, keeper.Addr)
+	first, second := enter(c), enter(c)
+	awaitChildren(t, other, "/b", 2)
+	keeper.Sever()
+	require.ErrorIs(t, <-first, ops.ErrSessionExpired, "first wait after the loss of the connection")
+	require.ErrorIs(t, <-second, ops.ErrSessionExpired, "second wait after the loss of the connection")
+	admitted, err := barrier.Enter(t.Context(), other, "/b", 3)
+	require.NoError(t, err, "Enter of the last member")
+
+	c = testzk.Dial(t, keeper.Addr)
+	first, second = enter(c), enter(c)
+	assert.ErrorIs(t, <-first, runner.ErrNoLease, "first Enter with the new session")
+	assert.ErrorIs(t, <-second, runner.ErrNoLease, "second Enter with the new session")
+	require.NoError(t, <-runAsync(t, admitted.Leave), "Leave of the last member")
+
+	// The missed round is reported only once.
+	for _, done := range []<-chan error{enter(c), enter(c), enter(other)} {
+		assert.NoError(t, <-done, "next round")
+	}
 }
 
 func TestMeetingPassesIfARoundHasAdmittedItsOrphan(t *testing.T) {

@@ -3,6 +3,7 @@ package simtest_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // A barrier of size n lets clients pass only in groups of n. For example, if n is 3 and 7 clients arrive, 6 pass.
@@ -71,13 +73,19 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 		for i := range total {
 			w.StartService(fmt.Sprint("member", i), w.Duration(spread), func(ctx context.Context, p *sim.Process) {
 				w.WithCheckLock(func() { arrived++ })
+				var lost []*ops.Conn
 				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					m, err := barrier.Enter(ctx, c, "/b", n)
 					if err != nil {
+						lost = append(lost, c)
 						return err
 					}
 
 					p.Logf("is inside")
+					if slices.ContainsFunc(lost, hasZnode) {
+						w.Failf("%v also has a znode of a lost session, want it to count once", p.Name)
+					}
+
 					var present []*ops.Conn
 					w.WithCheckLock(func() {
 						if arrived < n {
@@ -105,7 +113,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 						p.Logf("has left with the error: %v", err)
 					}
 					return nil
-				}))
+				}), runner.ErrNoLease) // the round opened while the process was disconnected
 				w.WithCheckLock(func() { finished++ })
 			})
 		}
