@@ -494,8 +494,9 @@ func (w *worker) watchLocalDrain(ctx context.Context, drainRequested <-chan stru
 	}
 
 	w.assignments.close()
-	// If this fails, the dispatcher may assign more tasks, which the worker requeues when it exits.
-	_ = w.requestDrain(ctx, w.name)
+
+	// If the servers reject this, the dispatcher may assign more tasks, which the worker requeues when it exits.
+	_ = ops.Retry(ctx, ops.Unanswered, func() error { return w.requestDrain(ctx, w.name) })
 }
 
 // awaitEmpty blocks until all tasks in the pool have finished. It watches one task at a time, to avoid

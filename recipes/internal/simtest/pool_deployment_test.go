@@ -79,6 +79,37 @@ func TestDrainingWorkerReturnsALateAssignment(t *testing.T) {
 	})
 }
 
+func TestWorkerThatIsStoppedDuringAnOutageKeepsNoNewTask(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		submit(ctx, w, pool.Task{})
+		stop := make(chan struct{})
+		stopping := w.StartService("stopping", 0, func(ctx context.Context, p *sim.Process) {
+			// With the default timeout, the task's lease outlasts an outage in which a request fails.
+			c, err := ops.Dial(ctx, ops.Config{Servers: []string{p.Addr()}})
+			if w.Must(err); err != nil {
+				return
+			}
+			defer c.Close()
+
+			allowErrors(w, p, pool.Work(ctx, c, "/p", pool.WorkerOptions{Slots: 2, Drain: stop, Do: func(ctx context.Context, _ pool.Job) pool.Ending {
+				await.Sleep(ctx, time.Hour)
+				return pool.Ending{}
+			}}))
+		})
+		await.Sleep(ctx, 5*time.Second)
+
+		stopping.Disconnect(ops.DefaultConnectTimeout + 3*time.Second)
+		await.Sleep(ctx, time.Second)
+		close(stop)
+		await.Sleep(ctx, time.Minute)
+
+		submit(ctx, w, pool.Task{ID: "new", Payload: []byte("new")})
+		await.Sleep(ctx, time.Second)
+		startWorker(w, "idle", pool.WorkerOptions{})
+		awaitResult(ctx, w, "new", "new")
+	}, sim.ResumableSessions)
+}
+
 // A worker of the last release returns its tasks only when its drain begins. The operator plays such a worker.
 func TestDispatcherMovesALateAssignmentOffADrainingWorker(t *testing.T) {
 	runBatch(t, false, func(b *batch) {
