@@ -32,7 +32,7 @@ type Member struct {
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
 
-	lostSessions []int64 // the sessions that have ended during Stay, if Unique is set; protected by lostSessionsMu
+	lostSessions []int64 // the sessions that have ended during Stay; protected by lostSessionsMu
 }
 
 // lostSessionsMu is not a field, because callers copy a Member.
@@ -41,7 +41,7 @@ var lostSessionsMu sync.Mutex
 // recordLoss remembers the session of c if it has ended. ClickHouse Keeper keeps its znodes until the session timeout,
 // and the member must not mistake its own znode for another member's.
 func (m *Member) recordLoss(c *ops.Conn) {
-	if !m.Unique || c.Err() == nil {
+	if c.Err() == nil {
 		return
 	}
 
@@ -69,7 +69,8 @@ func (m *Member) healthCheckInterval() time.Duration {
 var errPersistentZnode = errtext.New(recipes.ErrBadData, "cannot join the group: a persistent znode with this member's name already exists")
 
 // Stay joins the group at path and keeps m in it until ctx is done, then leaves. It returns the cause of ctx,
-// or the error that prevents membership. If the session is lost, Stay can be called again with a new one.
+// or the error that prevents membership. If the session is lost, Stay can be called again with a new one. Use
+// the same Member for that, so that it can tell its own old znode from another member's.
 //
 // Members that share a Conn compete for an ID like any others. An empty path stands for the root znode.
 func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
@@ -181,11 +182,13 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string, own *owned.
 			return true, nil, nil // created by an earlier request whose reply was lost
 		case stat.EphemeralOwner == 0:
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errPersistentZnode}
-		case m.Unique && !m.hasLost(stat.EphemeralOwner):
+		case m.hasLost(stat.EphemeralOwner):
+			m.notify("the lost session of %s is still in the group; joining again when it has expired", m.id())
+		case m.Unique:
 			return false, nil, errTaken
+		default:
+			warn()
 		}
-
-		warn()
 		return false, gone, nil
 	})
 }

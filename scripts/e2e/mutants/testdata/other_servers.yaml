@@ -18,3 +18,24 @@
   new: return x.ID == id
   package: ./ops/health
   test: TestVerdictOnClickHouseKeeper
+
+- promise: A process that reconnects to ClickHouse Keeper counts once at a barrier.
+  file: recipes/barrier/orphans.go
+  old: isSameBarrier && other != r
+  new: isSameBarrier && other == nil
+  package: ./recipes/internal/simtest
+  test: TestDoubleBarrierAdmitsNAtATime
+
+- promise: A unique group member does not mistake its lost session for another member.
+  file: recipes/group/member.go
+  old: m.hasLost(stat.EphemeralOwner)
+  new: "false"
+  package: ./recipes/internal/simtest
+  test: TestGroupMembersRejoinAfterFaults
+
+- promise: A client keeps its connection to a slow ClickHouse Keeper.
+  file: ops/conn.go
+  old: s != nil && canResume
+  new: s != nil && (canResume || true)
+  package: ./ops
+  test: TestCutKeepsTheConnectionOnlyOnClickHouseKeeper
