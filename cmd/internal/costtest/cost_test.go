@@ -60,6 +60,9 @@ type cost struct {
 	roundTrips int // sequential round trips from the event to the last reaction
 }
 
+// assumedFeatures are the features that the budgets assume. Their substitutes take more requests.
+var assumedFeatures = []sim.Feature{sim.Containers, sim.MultiRead, sim.PersistentWatches}
+
 func TestCost(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
@@ -90,7 +93,7 @@ func runFleets(t *testing.T, r row, b budget, m mode, tty *os.File) {
 
 				operations[i] = f.operations
 				checkCost(t, f.cost, limit)
-			})
+			}, assumedFeatures...)
 		})
 	}
 }

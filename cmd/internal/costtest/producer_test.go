@@ -105,7 +105,7 @@ func TestStreamingProducerOutlastsAnOutageOnlyWithinItsLimit(t *testing.T) {
 				input.Close()
 
 				wantChildren(ctx, w, producer, tc.dir, tc.items)
-			})
+			}, assumedFeatures...)
 		})
 	}
 }
@@ -128,7 +128,7 @@ func TestWaitingProducerSurvivesSessionExpiryAfterALongBatch(t *testing.T) {
 		makeRoom()
 
 		wantChildren(ctx, w, producer, queueEntries, queue.MaxEntries)
-	})
+	}, assumedFeatures...)
 }
 
 func TestWaitForRoomTimesOutDuringAnOutage(t *testing.T) {
@@ -143,5 +143,5 @@ func TestWaitForRoomTimesOutDuringAnOutage(t *testing.T) {
 			w.Failf("the producer still runs after %v, want it to exit after 90 s", w.Now())
 		}
 		wantChildren(ctx, w, producer, queueEntries, queue.MaxEntries)
-	})
+	}, assumedFeatures...)
 }

@@ -45,7 +45,7 @@ func TestOverlappingPushesDeleteOldIDsOnce(t *testing.T) {
 		if exists {
 			w.Failf("%s exists after the pushes, want it deleted", oldDay)
 		}
-	})
+	}, assumedFeatures...)
 }
 
 // Finishing an item fires the first idle consumer's watches on both the entries and the claims.
@@ -72,5 +72,5 @@ func TestFinishedItemWakesIdleConsumerOnce(t *testing.T) {
 		// The consumer prefetches the ACL, lists the queue with three reads, sets two watches and lists it again.
 		_, load := f.takeLoads()
 		f.wantAtMost("reads", load.Reads, 9)
-	})
+	}, assumedFeatures...)
 }

@@ -33,7 +33,8 @@
 //     znodes until the timeout.
 //   - "3.5" imitates ZooKeeper 3.5, which refuses multiRead and persistent watches, and then closes the connection.
 //
-// A scenario may exclude a kind only by naming a [Feature] that the kind lacks.
+// A scenario may exclude a kind only by naming a [Feature] that the kind lacks. A scenario without random faults has
+// only one seed, so it meets the other two kinds in the nightly run.
 //
 // # Scenarios
 //

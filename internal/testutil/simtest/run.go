@@ -89,16 +89,21 @@ func runSeeds(t *testing.T, faults bool, scenario Scenario, needs []Feature) {
 }
 
 // RunWithoutFaults runs a scenario once and injects no random faults, so that the scenario can count requests.
-// SIM_SEED chooses only the kind of server, which is a current ZooKeeper by default.
+// It uses the first kind of server that has the features, and in the nightly run all of them.
 func RunWithoutFaults(t *testing.T, scenario Scenario, needs ...Feature) {
 	t.Helper()
 	testkind.Embedded(t, "the simulator has a server of its own")
-	kind := kindForSeed(serverKinds(t, needs), numberFromEnv(t, "SIM_SEED", 1))
+	kinds := serverKinds(t, needs)
+	if !testkind.Nightly() || testing.Short() {
+		kinds = kinds[:1]
+	}
 	t.Parallel()
 	installSimulation()
 
-	if report := runSeed(t, 1, kind, false, false, scenario); report != "" {
-		t.Errorf("with SIM_SERVER=%s: %s", kind.name, report)
+	for _, kind := range kinds {
+		if report := runSeed(t, 1, kind, false, false, scenario); report != "" {
+			t.Errorf("with SIM_SERVER=%s: %s", kind.name, report)
+		}
 	}
 }
 

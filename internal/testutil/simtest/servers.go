@@ -15,8 +15,10 @@ type Feature string
 
 // The features that scenarios need and an imitated server lacks.
 const (
+	Containers        Feature = "container znodes"
 	EphemeralLists    Feature = "getEphemerals"
 	HiddenEvents      Feature = "servers that withhold the events of unreadable znodes"
+	MultiRead         Feature = "multiRead"
 	PersistentWatches Feature = "persistent watches"
 	ResumableSessions Feature = "resumable sessions"
 )
@@ -33,7 +35,7 @@ var (
 
 	keeper = &serverKind{
 		name:  "keeper",
-		lacks: []Feature{EphemeralLists, HiddenEvents, ResumableSessions},
+		lacks: []Feature{Containers, EphemeralLists, HiddenEvents, ResumableSessions},
 		unknownOps: []wire.Op{
 			wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL,
 			wire.OpGetAllChildrenNumber, wire.OpGetEphemerals, wire.OpWhoAmI,
@@ -42,7 +44,7 @@ var (
 
 	zooKeeper35 = &serverKind{
 		name:       "3.5",
-		lacks:      []Feature{EphemeralLists, HiddenEvents, PersistentWatches},
+		lacks:      []Feature{EphemeralLists, HiddenEvents, MultiRead, PersistentWatches},
 		unknownOps: []wire.Op{wire.OpMultiRead, wire.OpAddWatch, wire.OpGetAllChildrenNumber, wire.OpGetEphemerals, wire.OpWhoAmI},
 	}
 )
@@ -125,7 +127,7 @@ func (m *imitation) reply(frame []byte) []byte {
 }
 
 // grant returns the frame that the client receives instead of the response to its connect request. Keeper's sessions
-// have no password, so nobody can resume or close them, and their znodes remain until they expire.
+// have no password, so they cannot be resumed. After a lost connection, their znodes remain until they expire.
 func (m *imitation) grant(frame []byte) []byte {
 	if m.kind != keeper {
 		return frame
