@@ -60,11 +60,11 @@ submit many tasks from stdin, as with 'queue push'. With --json, each input line
 A task may depend on tasks on earlier or later lines, but dependency cycles are not allowed.
 --json submits nothing until the end of its input, and accepts up to 500000 tasks and 128 MiB.
 
-If a task is dead (permanently failed), a worker marks each task that depends on it dead, once the
-dependencies that are listed before it have finished. --again retries the dead tasks that you name
-as arguments or with --id, or all dead tasks by default. It also retries tasks that are dead only
-because they depend on a retried task. A retried task keeps its priority, tags, dependencies and
-attempt limit.
+A worker marks a task dead (permanently failed) if one of its dependencies is dead. The worker checks
+the dependencies in order, and waits for each to finish. --again retries the dead tasks that you
+name as arguments or with --id, or all dead tasks by default. It also retries tasks that are dead
+only because they depend on a retried task. A retried task keeps its priority, tags, dependencies
+and attempt limit.
 
 If a server fails, zooctl checks whether the tasks were stored, and exits with code 74 (outcome
 unknown) if it cannot tell. Pools are designed for thousands of small tasks. zooctl prints a warning
