@@ -18,7 +18,7 @@ import (
 func (i *importer) withMappedACL(ctx context.Context, n sourceNode) (_ sourceNode, err error) {
 	n.isOpen = !isRestricted(n.ACL)
 	n.omitsOpenACL = n.ACL == nil && n.hasKnownACL()
-	n.hasOwnEntries = !isUnrestricted(n.ACL)
+	n.hasOwnEntries = !isPlainOpen(n.ACL)
 	if n.hasOwnEntries || !i.acceptsAnyACL(n.Node) {
 		n.ACL = i.expandAuthScheme(i.mappedACL(n.Node, n.effectiveACL()))
 		return n, nil
@@ -32,9 +32,9 @@ func (i *importer) withMappedACL(ctx context.Context, n sourceNode) (_ sourceNod
 		return n, err
 	}
 
-	// An export directory does not list unrestricted ACLs, but MapACL must still apply to them.
-	if isUnrestricted(n.ACL) {
-		if mapped := i.mappedACL(n.Node, wire.WorldACL()); !isUnrestricted(mapped) {
+	// An export directory does not list open ACLs, but MapACL must still apply to them.
+	if isPlainOpen(n.ACL) {
+		if mapped := i.mappedACL(n.Node, wire.WorldACL()); !isPlainOpen(mapped) {
 			n.ACL, n.usesDefaultACL = i.expandAuthScheme(mapped), false
 			n.inherits = i.conn.CopiesParentACL()
 		}
@@ -59,9 +59,9 @@ func (i *importer) mapsOnlyIfNew(n Node) bool {
 	return n.AnyACL && !n.usesDefaultACL && n.ACL != nil && i.MapACL != nil && !i.Ignore.ACL
 }
 
-// warnIfStaysUnrestricted warns about the first existing znode that stays unrestricted despite MapACL.
-func (i *importer) warnIfStaysUnrestricted(n Node, old *Node) {
-	if !i.warnedOfUnmapped && old != nil && old.ACL != nil && isUnrestricted(old.ACL) && i.mapsOnlyIfNew(n) {
+// warnIfStaysOpen warns about the first existing znode that stays open despite MapACL.
+func (i *importer) warnIfStaysOpen(n Node, old *Node) {
+	if !i.warnedOfUnmapped && old != nil && old.ACL != nil && isPlainOpen(old.ACL) && i.mapsOnlyIfNew(n) {
 		i.warnedOfUnmapped = true
 		i.warn("%s stays open to every client: the source has no ACL for it, so the existing znode keeps its own ACL; use acl set to change it", n.Path)
 	}
@@ -104,7 +104,7 @@ func (i *importer) parentTask(path string) task {
 // and the result must be the same in every pass over the tree.
 func (i *importer) inheritACL(ctx context.Context, n *sourceNode) error {
 	from := i.inheritedACL(ctx, n.Path)
-	if !isUnrestricted(from.acl) {
+	if !isPlainOpen(from.acl) {
 		n.ACL, n.usesDefaultACL = from.acl, true
 	}
 	return from.err
@@ -221,13 +221,13 @@ func (i *importer) checkMissingParents(ctx context.Context) error {
 
 // checkNewACL records the first new znode that stays open although the user may not expect that.
 func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) {
-	isOpenCopy := t.action == Create && !n.usesDefaultACL && isUnrestricted(n.ACL)
-	if !isOpenCopy || i.firstUnrestricted != "" || (i.conn.InheritsACL() && !i.mayBeOpenByMistake(n)) {
+	isOpenCopy := t.action == Create && !n.usesDefaultACL && isPlainOpen(n.ACL)
+	if !isOpenCopy || i.firstLeftOpen != "" || (i.conn.InheritsACL() && !i.mayBeOpenByMistake(n)) {
 		return
 	}
 
-	if from := i.inheritedACL(ctx, n.Path); errors.Is(from.err, ops.ErrNoAuth) || !isUnrestricted(from.acl) {
-		i.firstUnrestricted = n.Path
+	if from := i.inheritedACL(ctx, n.Path); errors.Is(from.err, ops.ErrNoAuth) || !isPlainOpen(from.acl) {
+		i.firstLeftOpen = n.Path
 	}
 }
 
@@ -267,10 +267,10 @@ func (i *importer) reportACLs() {
 	}
 
 	switch {
-	case i.firstUnrestricted == "":
+	case i.firstLeftOpen == "":
 	case i.conn.InheritsACL():
-		i.warn("%s is open to every client, as in the source, although its parent is restricted; use acl set to change that", i.firstUnrestricted)
+		i.warn("%s is open to every client, as in the source, although its parent is restricted; use acl set to change that", i.firstLeftOpen)
 	default:
-		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstUnrestricted)
+		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstLeftOpen)
 	}
 }

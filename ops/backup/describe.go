@@ -95,7 +95,7 @@ func describeData(before, after []byte) (lines []string, note string) {
 // ACL.
 func (d Difference) aclLines() []string {
 	switch {
-	case d.A == nil && !isUnrestricted(d.B.ACL):
+	case d.A == nil && !isPlainOpen(d.B.ACL):
 		return aclEntriesOnlyIn(d.B.ACL, nil, "+")
 	case d.ACL():
 		return slices.Concat(aclEntriesOnlyIn(d.A.effectiveACL(), d.B.effectiveACL(), "-"), aclEntriesOnlyIn(d.B.effectiveACL(), d.A.effectiveACL(), "+"))

@@ -4,6 +4,14 @@
 // which is a live [Subtree], an export [File], or an export directory ([Folder]). [Diff] compares two trees.
 // [Apply] makes an ensemble's znodes match a tree, and [NewPlan] lets the caller inspect the changes first.
 //
+// # Terms
+//
+// These words describe the ACL of a znode:
+//   - It is open if every client has all permissions, and restricted otherwise. An open ACL is plain if it has no
+//     entry besides world:anyone:cdrwa.
+//   - It is public if every client may list and create children, and private otherwise. New znodes inherit a private
+//     ACL. Every open znode is public, and every private znode is restricted.
+//
 // # Guarantees
 //
 // An Export has the subtree of one moment, even if clients write meanwhile, or it fails with [ErrUnstable].

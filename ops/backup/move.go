@@ -148,7 +148,7 @@ func (m *Move) inheritsAt(ctx context.Context, to string) (bool, error) {
 	if errors.Is(err, ops.ErrNoAuth) {
 		return true, nil
 	}
-	return !isUnrestricted(acl), err
+	return !isPlainOpen(acl), err
 }
 
 // conflict returns the error for an atomic move that failed with cause because the source had changed.

@@ -52,10 +52,10 @@ type importer struct {
 	prefetchedACLs    map[string][]wire.ACL // what the children of the current batch's existing parents inherit
 
 	// Znodes that are open in the source.
-	firstUnrestricted string   // the first new one that stays open although a new znode would be restricted
-	firstClosed       string   // the first new one that gets a restricted ACL
-	firstKept         string   // the first existing one that keeps its restricted ACL
-	refusedToOpen     []string // the existing ones that a restore would have to open
+	firstLeftOpen string   // the first new one that stays open although a new znode would be restricted
+	firstClosed   string   // the first new one that gets a restricted ACL
+	firstKept     string   // the first existing one that keeps its restricted ACL
+	refusedToOpen []string // the existing ones that a restore would have to open
 
 	warnedOfUnmapped bool
 }
@@ -184,7 +184,7 @@ func (i *importer) plan(ctx context.Context) error {
 			}
 			i.checkNewACL(ctx, n, t)
 			i.recordWrittenACL(n, &t)
-			i.warnIfStaysUnrestricted(n.Node, found[k].old)
+			i.warnIfStaysOpen(n.Node, found[k].old)
 
 			if t.action == Denied || t.action == Unread || n.Omitted {
 				unknown = append(unknown, n.Path)

@@ -117,7 +117,7 @@ func recordOf(n Node) record {
 
 // listedACL returns the ACL entries that an export file or directory stores for n.
 func (n *Node) listedACL() (entries []string) {
-	if isUnrestricted(n.ACL) && !(n.listsACL && n.hasKnownACL()) {
+	if isPlainOpen(n.ACL) && !(n.listsACL && n.hasKnownACL()) {
 		return nil
 	}
 	for _, e := range n.effectiveACL() {
@@ -128,7 +128,8 @@ func (n *Node) listedACL() (entries []string) {
 
 func (n *Node) hasKnownACL() bool { return !n.AnyACL && !n.Denied && !n.Omitted }
 
-func isUnrestricted(acl []ops.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
+// isPlainOpen reports whether acl is world:anyone:cdrwa and nothing else.
+func isPlainOpen(acl []ops.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
 
 // toNode validates a znode record and converts it to a Node.
 func (r *record) toNode(maxValue int) (Node, error) {
@@ -182,7 +183,7 @@ func (r *record) toNode(maxValue int) (Node, error) {
 		n.ACL = append(n.ACL, e)
 	}
 
-	n.listsACL = n.ACL != nil && isUnrestricted(n.ACL)
+	n.listsACL = n.ACL != nil && isPlainOpen(n.ACL)
 	return n, nil
 }
 

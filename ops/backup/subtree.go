@@ -78,9 +78,9 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	}
 }
 
-// isOpenOnPurpose reports whether the subtree's root is open although its parent is restricted or unreadable.
+// isOpenOnPurpose reports whether the subtree's root is open although its parent is private or unreadable.
 func (s *Subtree) isOpenOnPurpose(ctx context.Context, root Node) (bool, error) {
-	if s.Path == "/" || !root.hasKnownACL() || !isUnrestricted(root.ACL) {
+	if s.Path == "/" || !root.hasKnownACL() || !isPlainOpen(root.ACL) {
 		return false, nil
 	}
 

@@ -358,19 +358,19 @@ func PreviewFolder(ctx context.Context, dir string, t Tree, refresh bool) (chang
 	return changes, err
 }
 
-// restrictedAncestors is the stack of the ancestors whose ACL a new znode would inherit.
-type restrictedAncestors []string
+// privateAncestors is the stack of the ancestors whose ACL a new znode would inherit.
+type privateAncestors []string
 
 // visit must be called for each znode in depth-first order. It reports whether n is open although its parent is
-// restricted. An export directory has to list the ACL of such a znode, or a restore would let it inherit the parent's.
-func (r *restrictedAncestors) visit(n Node) bool {
+// private. An export directory has to list the ACL of such a znode, or a restore would let it inherit the parent's.
+func (r *privateAncestors) visit(n Node) bool {
 	*r = slices.DeleteFunc(*r, func(ancestor string) bool { return !zpath.Within(n.Path, ancestor) })
 	if !inherit.IsPublic(n.effectiveACL()) {
 		*r = append(*r, n.Path)
 		return false
 	}
 
-	return n.hasKnownACL() && isUnrestricted(n.ACL) && slices.Contains(*r, ops.Parent(n.Path))
+	return n.hasKnownACL() && isPlainOpen(n.ACL) && slices.Contains(*r, ops.Parent(n.Path))
 }
 
 type folderWriter func(dir, znode string, znodes iter.Seq2[folder.Znode, error]) (int, error)
@@ -382,7 +382,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 	}
 
 	_, err = write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
-		var restricted restrictedAncestors
+		var private privateAncestors
 		for n, err := range withProgress(nodes, p, "written") {
 			if err != nil {
 				yield(folder.Znode{}, err)
@@ -393,7 +393,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 			}
 
 			s.add(n)
-			if restricted.visit(n) {
+			if private.visit(n) {
 				n.listsACL = true
 			}
 

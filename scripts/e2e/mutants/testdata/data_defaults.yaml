@@ -23,8 +23,8 @@
 
 - promise: An export directory keeps an open child of a private parent open.
   file: ops/backup/tree.go
-  old: 'if restricted.visit(n) {'
-  new: 'if restricted.visit(n) && false {'
+  old: 'if private.visit(n) {'
+  new: 'if private.visit(n) && false {'
   package: ./cmd/internal/znode
   test: TestScript/cli/inherit_acl
 

@@ -25,7 +25,7 @@ func countDirectoryChanges(ctx context.Context, to location.Location, tree backu
 	// Hash the znodes of the existing export, to compare the tree with them.
 	before := make(map[string][2]uint64)
 	sums := func(z backup.Node) [2]uint64 {
-		if isUnrestricted(z.ACL) {
+		if isPlainOpen(z.ACL) {
 			z.ACL = nil
 		}
 		return [2]uint64{hashContent("data", "", z.Data), hashACL("", z.ACL)}

@@ -85,7 +85,7 @@ func (r *moveRecord) addHashes(ctx context.Context, source *backup.Move, own []w
 		}
 		below := strings.TrimPrefix(n.Path, source.Root())
 		r.Sums = append(r.Sums, hashContent("data", below, n.Data))
-		if !isUnrestricted(n.ACL) {
+		if !isPlainOpen(n.ACL) {
 			r.Sums = append(r.Sums, hashACL(below, n.ACL), hashACL(below, backup.Temporary(own, n.ACL)))
 		}
 	}
@@ -103,10 +103,10 @@ func (r *moveRecord) isOwnCopy(root string, n backup.Node) bool {
 		_, found := slices.BinarySearch(r.Sums, sum)
 		return found
 	}
-	return has(hashContent("data", below, n.Data)) && (isUnrestricted(n.ACL) || has(hashACL(below, n.ACL)))
+	return has(hashContent("data", below, n.Data)) && (isPlainOpen(n.ACL) || has(hashACL(below, n.ACL)))
 }
 
-func isUnrestricted(acl []wire.ACL) bool { return acl == nil || backup.SameACL(acl, wire.WorldACL()) }
+func isPlainOpen(acl []wire.ACL) bool { return acl == nil || backup.SameACL(acl, wire.WorldACL()) }
 
 func hashContent(kind, below string, content []byte) uint64 {
 	sum := sha256.Sum256(slices.Concat([]byte(kind+below+"\x00"), content))
