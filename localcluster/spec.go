@@ -49,6 +49,8 @@ type Spec struct {
 	// SeedID optionally identifies the content that Seed writes, for example by a hash. If an existing cluster
 	// was seeded with the same SeedID, [Up] keeps the cluster's current data and does not call Seed.
 	SeedID string
+	// OtherSeedIDs are further IDs of the same content, under which an existing cluster may have been seeded.
+	OtherSeedIDs []string
 	// SkipACL makes the servers of a new cluster store ACLs without enforcing them.
 	SkipACL bool
 	// AnyPorts makes a new cluster avoid port 2181, where clients with default settings would find it. It

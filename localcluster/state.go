@@ -152,9 +152,11 @@ func superDigest(credentials string) string {
 
 // checkCompatible returns an error if spec conflicts with an immutable setting of the existing cluster.
 func (s *clusterState) checkCompatible(spec Spec) error {
+	isSameSeed := s.Seeded && spec.SeedID != "" && (spec.SeedID == s.SeedID || slices.Contains(spec.OtherSeedIDs, s.SeedID))
+
 	var difference string
 	switch {
-	case spec.Seed != nil && (!s.Seeded || spec.SeedID == "" || spec.SeedID != s.SeedID):
+	case spec.Seed != nil && !isSameSeed:
 		return fmt.Errorf("%w: cluster %s exists, and only a new cluster can be seeded; it has no record of this seed; %s; to load the seed, %s",
 			ErrBadSpec, s.Name, omitSeed.With(s.Name), replaceCluster.With(s.Name))
 	case spec.SkipACL && !s.SkipACL:

@@ -17,7 +17,7 @@ type aclFacts struct {
 	// The source znode.
 	unspecified bool // the source has no ACL for it, or the import ignores that ACL
 	open        bool // every client has all permissions, both before and after MapACL
-	listed      bool // the source spells out the ACL, so an open znode is open on purpose
+	onPurpose   bool // the source lists the ACL, and the root of the copy has the same parent as that of the source
 	isRoot      bool
 
 	// The destination.
@@ -31,11 +31,11 @@ type aclFacts struct {
 	fixedDefault   bool // [ops.Config.DefaultACL] is set, so new znodes do not inherit
 }
 
-// chooseACL decides which ACL the copy of a znode gets. A restore is exact or refuses, and no other copy opens a
-// private tree.
+// chooseACL decides which ACL the copy of a znode gets. No copy opens an existing znode. A new znode is open on
+// purpose only below the parent where it was found open. Anywhere else, it is like any new znode.
 func chooseACL(f aclFacts) aclChoice {
 	opens := f.open && f.restricted
-	followsNewParent := f.isRoot && !f.isRestore && !f.listed && !f.fixedDefault
+	followsNewParent := f.isRoot && !f.isRestore && !f.onPurpose && !f.fixedDefault
 
 	switch {
 	case f.exists && f.unspecified:
@@ -61,7 +61,7 @@ func hasFixedDefaultACL(c *ops.Conn) bool { return !c.InheritsACL() && !c.Copies
 func (i *importer) factsOf(n sourceNode) aclFacts {
 	return aclFacts{
 		open:           n.isOpen && !isRestricted(n.ACL) && !i.acceptsAnyACL(n.Node),
-		listed:         (n.listsACL && !i.leavesTopLevel) || n.hasOwnEntries,
+		onPurpose:      i.keepsParent && (n.listsACL || n.hasOwnEntries),
 		isRoot:         n.Path == i.root,
 		isRestore:      i.isRestore,
 		keepRestricted: i.KeepRestricted,

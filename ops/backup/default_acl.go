@@ -17,9 +17,12 @@ import (
 // created, the ACL is provisional, and [importer.inheritACL] may replace it.
 func (i *importer) withMappedACL(ctx context.Context, n sourceNode) (_ sourceNode, err error) {
 	n.isOpen = !isRestricted(n.ACL)
-	n.omitsOpenACL = n.ACL == nil && n.hasKnownACL()
+	n.omitsOpenACL = n.ACL == nil && n.hasKnownACL() && !n.isExplicit
 	n.hasOwnEntries = !isPlainOpen(n.ACL)
-	if n.hasOwnEntries || !i.acceptsAnyACL(n.Node) {
+
+	// The open root of a directory is never compared with an existing znode, but a new one gets its ACL.
+	staysOpen := n.listsACL && i.keepsParent && !i.Ignore.ACL
+	if n.hasOwnEntries || staysOpen || !i.acceptsAnyACL(n.Node) {
 		n.ACL = i.expandAuthScheme(i.mappedACL(n.Node, n.effectiveACL()))
 		return n, nil
 	}
@@ -56,7 +59,7 @@ func (i *importer) mappedACL(n Node, acl []wire.ACL) []wire.ACL {
 // mapsOnlyIfNew reports whether the source has no ACL for n, so that its ACL comes from applying MapACL to
 // world:anyone. Such an ACL is used only to create the znode. An existing znode keeps its current ACL.
 func (i *importer) mapsOnlyIfNew(n Node) bool {
-	return n.AnyACL && !n.usesDefaultACL && n.ACL != nil && i.MapACL != nil && !i.Ignore.ACL
+	return n.AnyACL && !n.usesDefaultACL && !isPlainOpen(n.ACL) && i.MapACL != nil && !i.Ignore.ACL
 }
 
 // warnIfStaysOpen warns about the first existing znode that stays open despite MapACL.
@@ -90,6 +93,36 @@ func (i *importer) chooseNewACL(ctx context.Context, n *sourceNode, t *task) err
 		i.firstClosed = n.Path
 	}
 	return nil
+}
+
+// planCreation adds the creation of z to the plan without reading the destination, and returns its ACL.
+func (i *importer) planCreation(ctx context.Context, z Node) ([]wire.ACL, error) {
+	n, err := i.withMappedACL(ctx, sourceNode{Node: z})
+	if err != nil {
+		return nil, err
+	}
+
+	t := task{action: Create}
+	if err := i.chooseNewACL(ctx, &n, &t); err != nil {
+		return nil, err
+	}
+
+	i.recordWrittenACL(n, &t)
+	i.positions.add(n.Path, len(i.tasks))
+	i.tasks = append(i.tasks, t)
+	return n.ACL, nil
+}
+
+// checkMirror fails if the new znode n comes from a mirror that may have private znodes, and every client could read
+// it although the user has not chosen its ACL.
+func (i *importer) checkMirror(n sourceNode, t task) error {
+	usesDefaults := i.conn.InheritsACL() && i.MapACL == nil && !i.Ignore.ACL
+	if !n.mayBePrivate || t.action != Create || !usesDefaults || ops.WorldPerms(n.ACL)&wire.PermRead == 0 {
+		return nil
+	}
+
+	return errtext.New(ops.ErrInvalidACL, "refused: the source is from a mirror, which has no ACLs but may have private znodes, so every client could read %s; "+
+		"nothing was changed: pass --default-acl auth::cdrwa to keep the znodes private, or --default-acl world:anyone:cdrwa to open them", n.Path)
 }
 
 // parentTask returns the task of the parent of path, or a zero task if the plan has none.
@@ -233,15 +266,13 @@ func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) {
 
 // mayBeOpenByMistake reports whether the source leaves it in doubt that n is meant to be open below a restricted parent.
 func (i *importer) mayBeOpenByMistake(n sourceNode) bool {
-	switch {
-	case n.Path != i.root:
-		// Someone may have added the record to the file.
-		return n.omitsOpenACL && !i.isLive && i.parentTask(n.Path).private
-	case i.isRestore:
-		// A promotion to a secured ensemble looks like a restore.
-		return !n.listsACL && (n.omitsOpenACL || i.isLive)
+	// A promotion to a secured ensemble looks like a restore.
+	if n.Path == i.root {
+		return !i.takesTreeAsGiven()
 	}
-	return n.listsACL
+
+	// Someone may have added the record to a file that does not mark its private subtrees.
+	return n.omitsOpenACL && i.parentTask(n.Path).private
 }
 
 // checkOpened fails if the import is a restore that would have to open restricted znodes.

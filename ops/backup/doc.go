@@ -22,8 +22,9 @@
 // the file.
 //
 // An import to the tree's own full path, including the chroot, is a restore. It fails with [ErrOpens] rather than open
-// an existing restricted znode to every client. An import to another path keeps the ACL of such a znode, and an open
-// tree inherits the ACL of a restricted parent.
+// an existing restricted znode to every client. An import to another path keeps the ACL of such a znode. A znode is
+// open on purpose only below the parent where it was found open, so an open tree inherits the ACL of any other private
+// parent.
 //
 // An export does not preserve timestamps, zxids, or versions other than the [Counters]. Nor does it record
 // whether a znode is a container or has a TTL, because clients cannot see that.
@@ -47,9 +48,11 @@
 // The fields follow these rules:
 //   - data is absent if the value is empty. data_b64 replaces it if the value is not UTF-8, and no_data marks
 //     null data.
-//   - acl is absent if every client has all permissions. The root lists such an ACL if its parent is restricted.
-//   - If the header sets no_acl or explicit_acls, an absent acl is unknown instead. explicit_acls marks the export of a
-//     restricted root, in which the exporter has listed every ACL.
+//   - acl is absent if the ACL is plain open. The root lists such an ACL if its parent is private.
+//   - explicit_acls marks each topmost private znode, and the header has the mark of the root. The exporter lists every
+//     ACL in a marked subtree, so an absent acl is unknown there.
+//   - If the header sets no_acl, every absent acl is unknown. explicit_acls then marks the copy of a mirror that may
+//     have private znodes.
 //   - denied marks a znode that the exporter could not read, and omitted marks a znode that it excluded.
 //   - sequence and version hold the [Counters].
 //   - In the end record, stable marks the subtree of one moment. mixed marks an export that looked for such a

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/ops/inherit"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -78,7 +77,7 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 	}
 
 	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, Omit: o.Omit}
-	e := &exporter{chroot: chrootOf(tree), progress: o.Progress}
+	e := &exporter{progress: o.Progress}
 
 	file := &spool{file: o.Spool}
 	defer file.close()
@@ -119,23 +118,13 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 
 // Write writes a tree to w. The copy of a [File] is marked as stable or mixed if the file is.
 func Write(ctx context.Context, t Tree, w io.Writer, f Format, p Progress) (Summary, error) {
-	e := exporter{chroot: chrootOf(t), progress: p}
+	e := exporter{progress: p}
 	err := e.writeFile(ctx, t, w, f, func() error {
-		e.Stable, e.Mixed = marksOf(t)
+		from := originOf(t)
+		e.Stable, e.Mixed = from.stable, from.mixed
 		return nil
 	})
 	return e.Summary, err
-}
-
-// marksOf returns the marks in the end record of a tree that has been read completely.
-func marksOf(t Tree) (stable, mixed bool) {
-	switch t := t.(type) {
-	case *File:
-		return t.stable, t.mixed
-	case *filteredTree:
-		return marksOf(t.Tree)
-	}
-	return false, false
 }
 
 // writeFile writes a complete export. It calls check just before writing the end record.
@@ -159,41 +148,39 @@ func (e *exporter) writeFile(ctx context.Context, t Tree, w io.Writer, f Format,
 type exporter struct {
 	Summary
 
-	chroot   string // chroot to record in the header
 	progress Progress
 }
 
-// writeNodes writes the header and the znodes. The header depends on the root, which is the first znode.
+// writeNodes writes the header and the znodes. The header has the mark of the root, which is the first znode.
 func (e *exporter) writeNodes(ctx context.Context, out *writer, t Tree) error {
-	var header *record
+	from := originOf(t)
+	header := &record{Format: formatName + "1", Root: t.Root(), Chroot: from.chroot, NoACL: from.omitsACLs}
+	marked := make(markedSubtrees)
+
 	for n, err := range withProgress(t.Nodes(ctx), e.progress, "exported") {
-		if err == nil && header == nil {
-			header = new(e.header(t, n))
-			err = out.writeRecord(*header)
-		}
 		if err != nil {
 			return err
 		}
 
-		n.listsACL = n.listsACL || header.ExplicitACLs
-		if err := out.writeNode(n); err != nil {
+		r := marked.recordFor(n, from)
+		if header != nil {
+			header.ExplicitACLs, r.ExplicitACLs = r.ExplicitACLs, false
+			if err := out.writeRecord(*header); err != nil {
+				return err
+			}
+			header = nil
+		}
+
+		if err := out.writeRecord(r); err != nil {
 			return err
 		}
 		e.add(n)
 	}
 
-	if header == nil {
-		return out.writeRecord(e.header(t, Node{}))
+	if header != nil {
+		return out.writeRecord(*header)
 	}
 	return nil
-}
-
-// header returns the header record. The file of a private tree lists every ACL, so that a record which someone adds
-// without an ACL inherits one, instead of being open to every client.
-func (e *exporter) header(t Tree, root Node) record {
-	r := record{Format: formatName + "1", Root: t.Root(), Chroot: e.chroot, NoACL: omitsACLs(t)}
-	r.ExplicitACLs = !r.NoACL && listsEveryACL(t, !inherit.IsPublic(root.effectiveACL()))
-	return r
 }
 
 // hasChanged scans the subtree a second time. If no znode has changed, the first scan is the state of the moment

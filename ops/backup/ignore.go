@@ -121,7 +121,7 @@ func (f *filteredTree) filter(ctx context.Context, nodes iter.Seq2[Node, error])
 				n.Counters = Counters{}
 			}
 			if f.ignore.ACL {
-				n.ACL, n.AnyACL = nil, true
+				n.dropACL()
 			}
 
 			if !yield(n, err) {

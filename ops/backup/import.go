@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
@@ -147,16 +146,8 @@ type Plan struct{ importer *importer }
 
 // NewPlan compares a tree with the existing znodes without writing. It rejects the same input as [Apply].
 func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Plan, error) {
-	i := &importer{ImportOptions: o, conn: c, tree: cacheTree(tree), digestIdentities: c.Identities(), root: o.Path, hashSeed: maphash.MakeSeed()}
-	if i.root == "" {
-		i.root = tree.Root()
-	}
-	i.isRestore = isRestore(c, tree, o.Path)
-	i.leavesTopLevel = leavesTopLevel(c, tree, i.root)
-	i.isLive = isLive(tree)
-	_, i.isMove = tree.(*Move)
+	i := newImporter(c, tree, o)
 	p := &Plan{i}
-	i.counterLags = make(map[int]*counterLag)
 
 	var err error
 	if i.ignored, err = parseTrackedSubtrees(ctx, selector.From(ctx).ForBothTrees(o.Ignore.Paths, i.root, tree.Root())); err != nil {

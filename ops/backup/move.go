@@ -73,17 +73,17 @@ func (m *Move) RootStat() ops.Stat { return *m.sourceEntries[0].Stat }
 func (m *Move) Len() int { return len(m.sourceEntries) }
 
 // AtOnce atomically moves the subtree to another path in the same ensemble. It returns false without moving
-// anything if the subtree or its counters are too large for one transaction, if ACLs or existing znodes
-// prevent the transaction, or if the subtree has to inherit the ACL of its new parent.
+// anything if the subtree or its counters are too large for one transaction, or if ACLs or existing znodes
+// prevent the transaction.
 func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 	if m.dataBytes > maxBatchBytes || len(m.sourceEntries) > maxBatchNodes {
 		return false, nil
 	}
 	copies, err := m.copyWrites(ctx, to)
-	if err != nil || len(m.conn.Batches(copies)) != 1 {
-		return false, err
+	if errors.Is(err, ops.ErrNoAuth) { // the copy cannot inherit an ACL, but it may exist already
+		return false, nil
 	}
-	if inherits, err := m.inheritsAt(ctx, to); inherits || err != nil {
+	if err != nil || len(m.conn.Batches(copies)) != 1 {
 		return false, err
 	}
 
@@ -120,35 +120,12 @@ func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 	})
 
 	switch {
-	case errors.Is(err, ops.ErrNoAuth), errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrTooLarge):
+	case errors.Is(err, ops.ErrNoAuth), errors.Is(err, ops.ErrInvalidACL), errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrTooLarge):
 		return false, nil
 	case errors.Is(err, ErrConflict), errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNotEmpty), errors.Is(err, ops.ErrNoNode):
 		return false, m.conflict(err, unanswered)
 	}
 	return err == nil, err
-}
-
-// inheritsAt reports whether the copy at the path to does not simply get the ACLs of the source. All its znodes are
-// new, so that depends only on the root.
-func (m *Move) inheritsAt(ctx context.Context, to string) (bool, error) {
-	facts := aclFacts{isRoot: true, fixedDefault: hasFixedDefaultACL(m.conn)}
-	for root, err := range m.Nodes(ctx) {
-		if err != nil {
-			return false, err
-		}
-		facts.open = !isRestricted(root.ACL)
-		facts.listed = root.ACL != nil && !leavesTopLevel(m.conn, m, to)
-		break
-	}
-	if chooseACL(facts) == useSourceACL {
-		return false, nil
-	}
-
-	acl, err := m.conn.DefaultACL(ctx, to)
-	if errors.Is(err, ops.ErrNoAuth) {
-		return true, nil
-	}
-	return !isPlainOpen(acl), err
 }
 
 // conflict returns the error for an atomic move that failed with cause because the source had changed.
@@ -163,9 +140,10 @@ func (m *Move) conflict(cause error, afterLostReply bool) error {
 	return conflict
 }
 
-// copyWrites returns the operations that create the copy at the path to. It returns nil if restoring the
-// [Counters] would take too many operations for one transaction.
+// copyWrites returns the operations that create the copy at the path to, with the ACLs that an import would choose. It
+// returns nil if restoring the [Counters] would take too many operations for one transaction.
 func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error) {
+	i := newImporter(m.conn, m, ImportOptions{Path: to})
 	var txn []wire.MultiOp
 	var cost int64
 	at := 0
@@ -180,9 +158,14 @@ func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error
 			return nil, nil
 		}
 
-		path := absolutePath(relativePath(z.Path, m.Root()), to)
-		txn = append(txn, ops.CreateOp(path, z.dataToWrite(), ops.CreateOptions{ACL: z.effectiveACL(), NullData: true}))
-		txn = append(txn, steps.incrementOps(path, z.dataToWrite(), ops.Any)...)
+		z.Path = absolutePath(relativePath(z.Path, m.Root()), to)
+		acl, err := i.planCreation(ctx, z)
+		if err != nil {
+			return nil, err
+		}
+
+		txn = append(txn, ops.CreateOp(z.Path, z.dataToWrite(), ops.CreateOptions{ACL: acl, NullData: true}))
+		txn = append(txn, steps.incrementOps(z.Path, z.dataToWrite(), ops.Any)...)
 	}
 	return txn, nil
 }

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"hash/maphash"
@@ -24,13 +25,13 @@ type importer struct {
 
 	conn             *ops.Conn
 	tree             Tree
+	from             origin
 	digestIdentities []wire.ACL      // the session's digest identities
 	serverIdentities []wire.Identity // identities reported by WhoAmI; loaded lazily
 	root             string          // destination path
 	isRestore        bool            // root is the full path that the tree came from
-	leavesTopLevel   bool            // see [leavesTopLevel]
+	keepsParent      bool            // root has the parent that the tree came from
 	isMove           bool            // the source is deleted afterwards
-	isLive           bool            // this process has read the tree from an ensemble
 	hashSeed         maphash.Seed
 	tasks            []task // indexed by the znode's position in the tree
 	positions        pathIndex
@@ -60,6 +61,32 @@ type importer struct {
 	warnedOfUnmapped bool
 }
 
+func newImporter(c *ops.Conn, tree Tree, o ImportOptions) *importer {
+	seed := maphash.MakeSeed()
+	i := &importer{
+		ImportOptions:    o,
+		conn:             c,
+		tree:             cacheTree(tree),
+		from:             originOf(tree),
+		digestIdentities: c.Identities(),
+		root:             cmp.Or(o.Path, tree.Root()),
+		hashSeed:         seed,
+		positions:        pathIndex{seed, make(map[uint64]int)},
+		counterLags:      make(map[int]*counterLag),
+		inheritances:     make(map[string]inheritance),
+		childACLs:        aclTable{byKey: make(map[string]aclID)},
+	}
+
+	i.isRestore = i.from.isAt(c.Absolute(i.root)) || i.takesTreeAsGiven()
+	i.keepsParent = i.from.hasParentOf(c.Absolute(i.root))
+	_, i.isMove = tree.(*Move)
+	return i
+}
+
+// takesTreeAsGiven reports whether the caller has built the tree for this connection, as undo does from its journal.
+// Such a tree has no destination, and its paths and ACLs are meant as they are.
+func (i *importer) takesTreeAsGiven() bool { return i.from.isCustom && i.Path == "" }
+
 // task is the planned work for one znode.
 type task struct {
 	action              Action
@@ -86,7 +113,7 @@ type sourceNode struct {
 	index         int  // position in the tree, and index into importer.tasks
 	isOpen        bool // the source does not restrict the znode, regardless of MapACL
 	hasOwnEntries bool // the source ACL is not simply world:anyone:cdrwa
-	omitsOpenACL  bool // the znode is open because the source has no entries for it
+	omitsOpenACL  bool // the znode is open only because its record has no ACL
 	inherits      bool // if the znode is created, its ACL depends on its parent
 }
 
@@ -148,11 +175,7 @@ func (i *importer) sourceChecksum(n Node) uint64 {
 
 // plan decides the action for each znode. It rejects a tree that could not be imported completely.
 func (i *importer) plan(ctx context.Context) error {
-	known := pathIndex{i.hashSeed, make(map[uint64]int)}
-	i.positions = known
-	i.inheritances = make(map[string]inheritance)
-	i.childACLs.byKey = make(map[string]aclID)
-
+	known := i.positions
 	var unknown []string // roots of subtrees whose contents are unknown
 	var lacking []string
 	atTarget, _ := parseSubtrees(i.Ignore.Paths) // already validated by NewPlan
@@ -178,6 +201,9 @@ func (i *importer) plan(ctx context.Context) error {
 				if err := i.chooseNewACL(ctx, &n, &t); err != nil {
 					return err
 				}
+			}
+			if err := i.checkMirror(n, t); err != nil {
+				return err
 			}
 			if err := i.validateNode(ctx, known, n, &t); err != nil {
 				return err
@@ -243,6 +269,8 @@ type pathIndex struct {
 	byHash map[uint64]int
 }
 
+func (p pathIndex) add(path string, at int) { p.byHash[maphash.String(p.seed, path)] = at }
+
 func (p pathIndex) find(path string) (at int, ok bool) {
 	at, ok = p.byHash[maphash.String(p.seed, path)]
 	return at, ok
@@ -259,7 +287,7 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 	if _, twice := known.find(n.Path); twice {
 		return fmt.Errorf("%w: %s appears twice", ErrFormat, n.Path)
 	}
-	known.byHash[maphash.String(known.seed, n.Path)] = n.index
+	known.add(n.Path, n.index)
 
 	if err := checkSize(len(n.Data), i.conn.MaxBuffer()); err != nil && (t.action == Create || t.writeData) {
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}

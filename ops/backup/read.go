@@ -38,7 +38,7 @@ type exportReader struct {
 	root         string
 	chroot       string
 	noACL        bool
-	explicitACLs bool
+	marked       markedSubtrees
 	maxValue     int
 	decode       func(*record) error
 	limit        *limitedReader
@@ -52,7 +52,7 @@ type exportReader struct {
 
 // newReader returns an exportReader for r. It reads the header and fails with [ErrFormat] if r is not an export.
 func newReader(r io.Reader, maxValue int) (*exportReader, error) {
-	f := &exportReader{maxValue: maxValue}
+	f := &exportReader{maxValue: maxValue, marked: make(markedSubtrees)}
 	raw := bufio.NewReader(r)
 	in := raw
 	switch magic, _ := in.Peek(4); {
@@ -106,7 +106,9 @@ func (rd *exportReader) readHeader() error {
 	rd.root = first.Root
 	rd.chroot = first.chroot()
 	rd.noACL = first.NoACL
-	rd.explicitACLs = first.ExplicitACLs
+	if first.ExplicitACLs {
+		rd.marked.add(first.Root)
+	}
 	return first.checkHeader(err)
 }
 
@@ -206,7 +208,7 @@ func (rd *exportReader) Next() (Node, error) {
 	}
 
 	rd.lastPath = n.Path
-	n.AnyACL = n.ACL == nil && (rd.noACL || rd.explicitACLs)
+	rd.interpretACL(&n, r.ExplicitACLs)
 	return n, nil
 }
 

@@ -20,7 +20,7 @@ func roundTrip(t *testing.T, n Node, format Format, maxValue int) (Node, error) 
 	var file bytes.Buffer
 	w, err := newWriter(&file, format)
 	if err == nil {
-		err = errors.Join(w.writeRecord(record{Format: formatName + "1", Root: n.Path}), w.writeNode(n), w.writeRecord(record{End: new(1)}), w.finish())
+		err = errors.Join(w.writeRecord(record{Format: formatName + "1", Root: n.Path}), w.writeRecord(recordOf(n)), w.writeRecord(record{End: new(1)}), w.finish())
 	}
 	require.NoError(t, err)
 

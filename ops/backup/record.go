@@ -29,14 +29,16 @@ type Node struct {
 	ACL       []ops.ACL // nil means world:anyone:cdrwa
 	Ephemeral bool
 	Denied    bool // the client that wrote the file could not read the znode
-	AnyACL    bool // the tree does not specify an ACL for the znode
+	AnyACL    bool // the tree does not specify an ACL for the znode; ACL is then nil or open
 
 	Null    bool // the data is null, which Java clients distinguish from empty data
 	Omitted bool // the exporter excluded the znode and its descendants
 	Counters
 
 	anyData         bool     // the tree does not specify a value for the znode
-	listsACL        bool     // the znode is open on purpose, so an export lists its ACL
+	listsACL        bool     // the znode is open below a private parent, so a copy lists its ACL
+	isExplicit      bool     // the znode is in a subtree for which its file lists every ACL
+	mayBePrivate    bool     // the znode is from a mirror that may have private znodes
 	usesDefaultACL  bool     // an import has chosen the ACL, because the tree has none
 	ignoredPatterns []string // patterns that the exporter excluded; set only on the root
 }
@@ -60,15 +62,21 @@ func (n *Node) effectiveACL() []ops.ACL {
 	return n.ACL
 }
 
+// dropACL forgets everything about the ACL of n.
+func (n *Node) dropACL() {
+	n.ACL = nil
+	n.AnyACL = true
+	n.listsACL = false
+	n.isExplicit = false
+	n.mayBePrivate = false
+}
+
 // record is one unit of an export file: the header, a znode, or the end record.
 type record struct {
 	Format string `json:"format,omitempty" yaml:"format,omitempty"`
 	Root   string `json:"root,omitempty" yaml:"root,omitempty"`
 	Chroot string `json:"chroot,omitempty" yaml:"chroot,omitempty"`
 	NoACL  bool   `json:"no_acl,omitempty" yaml:"no_acl,omitempty"` // a znode without acl has an unknown ACL
-
-	// ExplicitACLs means that the exporter listed every ACL, so a record without acl was added later.
-	ExplicitACLs bool `json:"explicit_acls,omitempty" yaml:"explicit_acls,omitempty"`
 
 	Path      string   `json:"path,omitempty" yaml:"path,omitempty"`
 	Data      text     `json:"data,omitempty" yaml:"data,omitempty"`
@@ -80,6 +88,10 @@ type record struct {
 	Omitted   bool     `json:"omitted,omitempty" yaml:"omitted,omitempty"`
 	Counters  `yaml:",inline"`
 	Ignored   []string `json:"ignored,omitempty" yaml:"ignored,omitempty,flow"`
+
+	// ExplicitACLs marks a subtree in which a record without acl is not open. The header has the mark of the root. The
+	// field comes last, so that a znode's record begins with its path.
+	ExplicitACLs bool `json:"explicit_acls,omitempty" yaml:"explicit_acls,omitempty"`
 
 	End    *int  `json:"end,omitempty" yaml:"end,omitempty"` // the number of znodes
 	Stable *bool `json:"stable,omitempty" yaml:"stable,omitempty"`
@@ -117,7 +129,7 @@ func recordOf(n Node) record {
 
 // listedACL returns the ACL entries that an export file or directory stores for n.
 func (n *Node) listedACL() (entries []string) {
-	if isPlainOpen(n.ACL) && !(n.listsACL && n.hasKnownACL()) {
+	if isPlainOpen(n.ACL) && !n.listsACL {
 		return nil
 	}
 	for _, e := range n.effectiveACL() {

@@ -156,7 +156,7 @@ func openSnapshot(file io.ReadSeeker, flaws error) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.live = true
+	f.from.isLive = true
 	return f, flaws
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/internal/ops/inherit"
+	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -43,15 +44,9 @@ type File struct {
 	// [Summary.Mixed]. If it returns an error, the iteration yields that. An import reads the whole file before it writes.
 	OnMixed func() error
 
-	r            io.ReadSeeker
-	root         string
-	chroot       string
-	live         bool // created by [Subtree.Snapshot]
-	noACL        bool
-	explicitACLs bool
-	maxValue     int
-
-	stable, mixed bool // from the end record, once an iteration has reached it
+	r        io.ReadSeeker
+	from     origin
+	maxValue int
 }
 
 // OpenFile returns the tree in an export file. It fails with [ErrFormat] if r is not an export.
@@ -65,10 +60,8 @@ func OpenFileLimit(r io.ReadSeeker, maxValue int) (*File, error) {
 		return nil, err
 	}
 	defer in.Close()
-	f.root = in.root
-	f.chroot = in.chroot
-	f.noACL = in.noACL
-	f.explicitACLs = in.explicitACLs
+
+	f.from = origin{path: in.root, chroot: in.chroot, omitsACLs: in.noACL}
 	return f, nil
 }
 
@@ -80,7 +73,7 @@ func (f *File) reader() (*exportReader, error) {
 }
 
 // Root returns the path that the subtree was exported from.
-func (f *File) Root() string { return f.root }
+func (f *File) Root() string { return f.from.path }
 
 // Nodes yields the znodes in the order of the file.
 func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
@@ -97,18 +90,13 @@ func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
 			if errors.Is(err, io.EOF) {
 				break
 			}
-
-			// Nobody edits the copy of a live subtree. Like the subtree itself, it lists only its root as open on purpose.
-			if f.live && n.listsACL && n.Path != f.root {
-				n.ACL, n.listsACL = nil, false
-			}
 			if !yield(n, f.Explain.wrap(err)) || err != nil {
 				return
 			}
 		}
 
-		f.stable, f.mixed = in.stable, in.mixed
-		if f.mixed && f.OnMixed != nil {
+		f.from.stable, f.from.mixed = in.stable, in.mixed
+		if in.mixed && f.OnMixed != nil {
 			if err := f.OnMixed(); err != nil {
 				yield(Node{}, err)
 			}
@@ -198,8 +186,16 @@ func (f *Folder) toNode(z folder.Znode) (Node, error) {
 	} else if len(z.Ignored) > 0 {
 		n.ignoredPatterns = pattern.Rebase(z.Ignored, cmp.Or(z.Origin, n.Path), n.Path)
 	}
-	n.AnyACL, n.anyData = z.ACL == nil, z.AnyData
+	n.anyData = z.AnyData
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
+
+	// A copy lists an open root only to record that its parent was private, so that ACL is never compared. Inside
+	// another directory, the root has another parent, and is like any unlisted znode.
+	n.AnyACL = z.ACL == nil || (z.Path == "" && n.listsACL)
+	if z.WasOpenRoot && z.ACL == nil {
+		n.ACL = wire.WorldACL()
+	}
+	n.mayBePrivate = z.MayBePrivate
 
 	if err := n.validate(); err != nil {
 		return n, &folder.Error{File: folder.Metadata, Err: err}
@@ -215,6 +211,8 @@ func toFolderZnode(n Node, root string) folder.Znode {
 		ACL:     n.listedACL(),
 		Ignored: n.ignoredPatterns,
 		Meta:    folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version},
+
+		MayBePrivate: n.mayBePrivate,
 	}
 	switch {
 	case n.Denied:
@@ -223,33 +221,6 @@ func toFolderZnode(n Node, root string) folder.Znode {
 		z.Absence = folder.Omitted
 	}
 	return z
-}
-
-// omitsACLs reports whether a tree leaves the ACLs of some znodes unknown.
-func omitsACLs(t Tree) bool {
-	switch t := t.(type) {
-	case *Subtree:
-		return t.NoACL
-	case *File:
-		return t.noACL
-	case *Folder:
-		return true
-	case *filteredTree:
-		return t.ignore.ACL || omitsACLs(t.Tree)
-	}
-	return false
-}
-
-// listsEveryACL reports whether the export of a tree sets explicit_acls. A converted file keeps its own setting,
-// because a record without an ACL would otherwise be listed as open on purpose, and lose its notice.
-func listsEveryACL(t Tree, isPrivate bool) bool {
-	switch t := t.(type) {
-	case *File:
-		return t.explicitACLs || (t.live && isPrivate)
-	case *filteredTree:
-		return listsEveryACL(t.Tree, isPrivate)
-	}
-	return isPrivate
 }
 
 // relativePath returns the path of a znode from the root of its tree: "/a/b", or "" for the root.
@@ -399,7 +370,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 
 			z := toFolderZnode(n, t.Root())
 			if z.Path == "" {
-				z.Chroot = chrootOf(t)
+				z.Chroot = originOf(t).chroot
 			}
 			if !yield(z, nil) {
 				return

@@ -52,5 +52,3 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 	out.writeRecord = func(r record) error { return enc.Encode(r) }
 	return &out, nil
 }
-
-func (w *writer) writeNode(n Node) error { return w.writeRecord(recordOf(n)) }

@@ -24,7 +24,7 @@ func TestJSONExportWritesOneLinePerZnode(t *testing.T) {
 		w, err := newWriter(&got, Format{})
 		require.NoError(t, err, "newWriter")
 
-		require.NoError(t, w.writeNode(n), "writeNode(%+v)", n)
-		assert.Equal(t, want+"\n", got.String(), "writeNode(%+v)", n)
+		require.NoError(t, w.writeRecord(recordOf(n)), "writing the record of %+v", n)
+		assert.Equal(t, want+"\n", got.String(), "record of %+v", n)
 	}
 }

@@ -9,7 +9,7 @@ import (
 // library takes longer to encode a znode than the servers take to send it. The result is false if the record
 // needs the library.
 func appendSimpleYAML(b []byte, r record) ([]byte, bool) {
-	if r.Path == "" || r.ACL != nil || r.Ignored != nil || r.Denied || r.Omitted {
+	if r.Path == "" || r.ACL != nil || r.Ignored != nil || r.Denied || r.Omitted || r.ExplicitACLs {
 		return nil, false
 	}
 

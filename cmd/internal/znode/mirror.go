@@ -128,7 +128,8 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	defer debug.SetGCPercent(debug.SetGCPercent(mirrorGCPercent))
 
 	ctx := cmd.Context()
-	w, err := m.openWatcher(ctx, a)
+	sessions := a.Sessions.Keep(ctx, !m.once)
+	w, err := m.openWatcher(ctx, a, sessions.OpenForWatch)
 	if errors.Is(err, ops.ErrNoNode) {
 		return m.wrapWriteError(cmd, err)
 	} else if err != nil {
@@ -159,6 +160,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return m.printDryRun(a, cmd, w, top)
 	}
 
+	m.mirrorOpts.Privacy = mirror.PrivacyOf(ctx, sessions.Latest(), top, sessions.HasLogin())
 	hadSource := mirror.SourceOf(top, m.dir) != ""
 	copied, err := mirror.New(w, top, m.dir, m.mirrorOpts)
 	if err != nil {
@@ -223,9 +225,8 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 // openWatcher starts watching the subtree. If the subtree is missing and the directory was mirrored from other
 // servers or another chroot, a wrong command line is more likely than a deletion. A long-running mirror then
 // keeps its files and waits for the znode.
-func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Watcher, err error) {
+func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App, dial watch.Dial) (w *watch.Watcher, err error) {
 	m.watchOpts.OnMessage = a.IO.Notice
-	dial := a.Sessions.Keep(ctx, !m.once).OpenForWatch
 	top := m.watchOpts.Paths[0]
 	if m.mirrorOpts.Source, err = sourceConnString(ctx, a); err != nil {
 		return nil, err
@@ -233,11 +234,8 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 
 	// Without its chroot, the mirror would write the values of other applications into the directory.
 	recorded := mirror.SourceOf(top, m.dir)
-	if chroot := missingChroot(recorded, m.mirrorOpts.Source); chroot != "" {
-		return nil, &cli.Failure{Op: "mirror", Path: m.dir, Err: &cli.UsageError{
-			Reason: "the directory was mirrored under the chroot " + chroot + ", but this connection has no chroot",
-			Hint:   "add " + chroot + " to the connection string; to mirror the servers without it, use a new directory",
-		}}
+	if err := requireRecordedChroot(recorded, m.mirrorOpts.Source, "directory"); err != nil {
+		return nil, &cli.Failure{Op: "mirror", Path: m.dir, Err: err}
 	}
 
 	otherSource := warnOfOtherSource(a, m.dir, recorded, m.mirrorOpts.Source)

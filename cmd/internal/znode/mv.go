@@ -33,8 +33,7 @@ increments. Otherwise, zooctl copies the subtree and then deletes the source zno
 changed since the copy. If the move is interrupted, run the same command again. The second run
 includes any changes made at FROM in the meantime.
 
-An open subtree that is moved from an open parent to a restricted one inherits the new parent's ACL.
-It is then copied and deleted, whatever its size.
+An open subtree that is moved to another parent inherits that parent's ACL, if it is private.
 
 Exit codes:
   65  some znodes changed during the move; zooctl lists them and leaves them at FROM until you rerun the command

@@ -76,6 +76,20 @@ func mayBeSameTree(a, b string) bool {
 	return chrootA == chrootB && haveCommonServer(serversA, serversB)
 }
 
+// requireRecordedChroot fails if source lacks the chroot of the recorded connection string. The same paths would then
+// be those of other applications. kind says what holds the record.
+func requireRecordedChroot(recorded, source, kind string) error {
+	chroot := missingChroot(recorded, source)
+	if chroot == "" {
+		return nil
+	}
+
+	return &cli.UsageError{
+		Reason: "the " + kind + " was written under the chroot " + chroot + ", but this connection has no chroot",
+		Hint:   "add " + chroot + " to the connection string; to use the servers without it, use a new " + kind,
+	}
+}
+
 // missingChroot returns the chroot of the recorded connection string if source shares a server with it, but has no
 // chroot. Otherwise it returns "".
 func missingChroot(recorded, source string) string {

@@ -271,6 +271,9 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 		}
 		defer file.Close()
 		if w.opts.State != nil {
+			if err := requireRecordedChroot(w.opts.State.Source, source, "state file"); err != nil {
+				return &cli.Failure{Op: cli.CommandName(cmd), Path: w.stateFile, Err: err}
+			}
 			warnOfOtherSource(a, w.stateFile, w.opts.State.Source, source)
 		}
 	}

@@ -67,6 +67,7 @@ const maxLineBytes = 4 << 20
 // metadata holds the parsed metadata files of an export directory. Paths are relative, as in [Znode].
 type metadata struct {
 	chroot          string
+	privateMirrors  map[string]bool // the roots of the subtrees that have a [PrivateMark]
 	ephemeral       map[string]bool // keyed by file name, relative to the export directory
 	ignored         []string
 	acls            map[string][]string
@@ -84,13 +85,15 @@ func readMetadata(top *os.Root) (*metadata, error) {
 		missingChildren: make(map[string][]string),
 		longNames:       make(map[string]string),
 		ephemeral:       make(map[string]bool),
+		privateMirrors:  make(map[string]bool),
 	}
 	return l, cmp.Or(
 		readJSONLines(top, ACLs, `{"path":"/a","acl":["world:anyone:r"]}`, l.addACL),
 		readJSONLines(top, Metadata, `{"path":"/a","sequence":7}`, l.addMeta),
 		readJSONLines(top, Missing, `{"path":"/a","reason":"denied"}`, l.addMissing),
 		l.readChroot(top),
-		l.readEphemerals(top),
+		l.readMirrorLog(top),
+		l.readPrivateFile(top),
 	)
 }
 
@@ -110,8 +113,22 @@ func (m *metadata) readChroot(top *os.Root) error {
 	return nil
 }
 
-// readEphemerals replays a mirror's [Written] log to find the files that represent ephemeral znodes.
-func (m *metadata) readEphemerals(top *os.Root) error {
+func (m *metadata) readPrivateFile(top *os.Root) error {
+	_, err := top.Lstat(privateFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return &Error{privateFile, errtext.WithoutPath(err)}
+	}
+
+	m.privateMirrors[""] = true
+	return nil
+}
+
+// readMirrorLog replays a mirror's [Written] log to find its chroot, its [PrivateMark], and the files that represent
+// ephemeral znodes.
+func (m *metadata) readMirrorLog(top *os.Root) error {
 	file, err := top.Open(Written)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -121,18 +138,30 @@ func (m *metadata) readEphemerals(top *os.Root) error {
 	}
 	defer file.Close()
 
+	var source string
 	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, maxLineBytes)
 	for lines.Scan() {
-		if name, ok := strings.CutPrefix(lines.Text(), "+"+EphemeralMark); ok {
-			m.ephemeral[name] = true
-		} else if name, ok := strings.CutPrefix(lines.Text(), "-"+EphemeralMark); ok {
-			delete(m.ephemeral, name)
+		line := lines.Text()
+		switch {
+		case strings.HasPrefix(line, "+"+EphemeralMark):
+			m.ephemeral[line[1+len(EphemeralMark):]] = true
+		case strings.HasPrefix(line, "-"+EphemeralMark):
+			delete(m.ephemeral, line[1+len(EphemeralMark):])
+		case strings.HasPrefix(line, "+"+SourceMark):
+			source = line[1+len(SourceMark):]
+		case line == "+"+PrivateMark:
+			m.privateMirrors[""] = true
+		case line == "-"+PrivateMark:
+			delete(m.privateMirrors, "")
 		}
 	}
 	if err := lines.Err(); err != nil {
 		return &Error{Written, errtext.WithoutPath(err)}
 	}
+
+	_, chroot, _ := ops.ParseServers(source) // a missing or damaged entry has no chroot
+	m.chroot = cmp.Or(m.chroot, strings.TrimSuffix(chroot, "/"))
 	return nil
 }
 
@@ -198,6 +227,16 @@ func (m *metadata) isMissing(znode string) bool {
 		znode = znode[:slash]
 	}
 	return true
+}
+
+// mayBePrivate reports whether a znode belongs to a mirror that has a [PrivateMark].
+func (m *metadata) mayBePrivate(znode string) bool {
+	for root := range m.privateMirrors {
+		if _, isInside := cutSubtree(znode, root); isInside {
+			return true
+		}
+	}
+	return false
 }
 
 // readJSONLines decodes each line of a metadata file and passes it to add. A missing file is not an error.

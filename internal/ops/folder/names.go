@@ -29,14 +29,23 @@ const (
 	Written = ".zooctl-files"
 
 	chrootFile = ".zooctl-chroot" // holds the chroot of the exporting session
+
+	// privateFile stands for [PrivateMark] in the copy of a mirror, which has no log. Its content is irrelevant.
+	privateFile = ".zooctl-private"
 )
+
+// SourceMark prefixes the connection string of a mirror in [Written].
+const SourceMark = "/source/"
+
+// PrivateMark records in [Written] that the mirror may have znodes that not every client can read.
+const PrivateMark = "/private"
 
 // EphemeralMark prefixes a file name in [Written] to record that the file's znode is ephemeral.
 const EphemeralMark = "/ephemeral/"
 
 // IsRecord reports whether name, relative to the export directory, is a metadata file.
 func IsRecord(name string) bool {
-	return slices.Contains([]string{Owner, ACLs, Metadata, Missing, Written, chrootFile}, name)
+	return slices.Contains([]string{Owner, ACLs, Metadata, Missing, Written, chrootFile, privateFile}, name)
 }
 
 // solrValueFile is Solr's equivalent of [Value]. It is recognized only in directories without an [Owner] file.

@@ -16,6 +16,8 @@ type nestedExport struct {
 	dir     string // relative to the outer export directory
 	origin  string
 	ignored []string
+
+	listsOpenRoot bool // see [Znode.WasOpenRoot]
 }
 
 // isExportDir reports whether a directory listing belongs to an export directory, possibly an unfinished one.
@@ -38,6 +40,15 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 		return err
 	}
 
+	// A copy lists an open root because of its own parent. Here it has another parent, whose directory decides.
+	listsOpenRoot := owner != "" && slices.Equal(inner.acls[""], []string{"world:anyone:cdrwa"})
+	if listsOpenRoot {
+		delete(inner.acls, "")
+	}
+
+	if inner.mayBePrivate("") {
+		f.metadata.privateMirrors[znode] = true
+	}
 	for below, acl := range inner.acls {
 		f.metadata.acls[znode+below] = acl
 	}
@@ -52,7 +63,7 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 	}
 	maps.Copy(f.metadata.longNames, inner.longNames)
 
-	f.nested[znode] = nestedExport{dir: name, origin: owner, ignored: inner.ignored}
+	f.nested[znode] = nestedExport{dir: name, origin: owner, ignored: inner.ignored, listsOpenRoot: listsOpenRoot}
 	return nil
 }
 

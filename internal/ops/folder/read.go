@@ -28,6 +28,9 @@ type Znode struct {
 	Ephemeral bool   // set only in directories written by package mirror
 	Chroot    string // set on the root for [Write]; see [Folder.Chroot]
 
+	MayBePrivate bool // the znode is from a mirror that has a [PrivateMark]
+	WasOpenRoot  bool // the znode is the root of a nested export that lists it as open, which does not count here
+
 	Absence Absence  // if set, only the path is known
 	Ignored []string // patterns that the exporter excluded; set on the root and on the roots of nested exports
 	Origin  string   // for a nested export, the original path that Ignored refers to; or ""
@@ -194,6 +197,8 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 	}
 
 	z = Znode{Path: znode, ACL: f.metadata.acls[znode], Meta: f.metadata.meta[znode], Ephemeral: e.isFile && f.metadata.ephemeral[e.name]}
+	z.MayBePrivate = f.metadata.mayBePrivate(znode)
+	z.WasOpenRoot = f.nested[znode].listsOpenRoot
 	if znode == "" {
 		z.Ignored = f.metadata.ignored
 	} else if n := f.nested[znode]; len(n.ignored) > 0 {

@@ -49,7 +49,7 @@ func replaceContent(files filetree.Target, znode string, znodes iter.Seq2[Znode,
 	if err := files.Replace(Missing, missingLines(map[string]Absence{"": Unfinished}), 0o600); err != nil {
 		return 0, err
 	}
-	for _, list := range []string{Owner, chrootFile, ACLs, Metadata} {
+	for _, list := range []string{Owner, chrootFile, privateFile, ACLs, Metadata} {
 		if err := moveOrRemove(files, staged, list); err != nil {
 			return 0, err
 		}

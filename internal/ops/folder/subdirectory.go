@@ -112,6 +112,10 @@ func (m *metadata) addSubtree(outer *metadata, below string) {
 	copySubtree(m.meta, outer.meta, below)
 	maps.Copy(m.longNames, outer.longNames)
 	m.ignored = append(m.ignored, outer.ignored...)
+	if outer.mayBePrivate(below) {
+		m.privateMirrors[""] = true
+	}
+
 	for znode, reason := range outer.missing {
 		if rest, ok := cutSubtree(znode, below); ok {
 			m.markMissing(rest, reason)

@@ -92,6 +92,9 @@ func writeContents(files filetree.Target, dir, znode string, znodes iter.Seq2[Zn
 	if w.chroot != "" {
 		records[chrootFile] = []byte(w.chroot + "\n")
 	}
+	if w.mayBePrivate {
+		records[privateFile] = []byte("These files are from a mirror that may have private znodes.\n")
+	}
 	for name, text := range records {
 		if err == nil && len(text) > 0 {
 			err = files.Create(path.Join(dir, name), text)
@@ -110,6 +113,8 @@ type writer struct {
 	meta       bytes.Buffer
 	missing    map[string]Absence
 	znodeCount int
+
+	mayBePrivate bool // see [Znode.MayBePrivate]
 }
 
 func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
@@ -122,6 +127,7 @@ func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
 		if z.Path == "" {
 			w.chroot = z.Chroot
 		}
+		w.mayBePrivate = w.mayBePrivate || z.MayBePrivate
 		if z.Absence != "" {
 			w.missing[z.Path] = z.Absence
 			continue

@@ -43,6 +43,8 @@ type Options struct {
 	// Source, if set, is recorded in the directory to identify where the subtree comes from. It is usually a
 	// connection string. See [SourceOf].
 	Source string
+	// Privacy is recorded in the directory.
+	Privacy Privacy
 	// Report, if set, is called for each Problem when it arises.
 	Report func(Problem)
 }
@@ -97,6 +99,9 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	}
 	if err == nil {
 		err = m.markFinished()
+	}
+	if err == nil && opts.Privacy == WorldReadable { // only now, because earlier files may have been private
+		err = m.written.remove(folder.PrivateMark)
 	}
 	if err == nil {
 		m.pzxid = m.written.pzxid()
@@ -158,6 +163,9 @@ func (m *Mirror) claim() error {
 	}
 	if err == nil {
 		err = m.written.setSource(m.opts.Source)
+	}
+	if err == nil && m.opts.Privacy == MayBePrivate {
+		err = m.written.add(folder.PrivateMark)
 	}
 	if err != nil || m.adoptExisting {
 		return err

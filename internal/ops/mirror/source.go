@@ -5,12 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/ops"
 )
-
-// sourceEntryPrefix is the prefix of the manifest entry that stores [Options.Source]. It is part of the stored
-// format, and cannot collide with a file name.
-const sourceEntryPrefix = "/source/"
 
 // SourceOf returns the [Options.Source] recorded in dir. It returns "" if dir is not a mirror of top or has
 // no recorded source.
@@ -60,7 +57,7 @@ func SetSource(dir, source string) error {
 	return written.compact()
 }
 
-func (m *manifest) source() string { return m.value(sourceEntryPrefix) }
+func (m *manifest) source() string { return m.value(folder.SourceMark) }
 
 // value returns the rest of the entry that begins with prefix, or "".
 func (m *manifest) value(prefix string) string {
@@ -78,10 +75,10 @@ func (m *manifest) setSource(source string) error {
 	if source == "" || includesSource(old, source) {
 		return nil
 	}
-	if err := m.remove(sourceEntryPrefix + old); err != nil {
+	if err := m.remove(folder.SourceMark + old); err != nil {
 		return err
 	}
-	return m.add(sourceEntryPrefix + source)
+	return m.add(folder.SourceMark + source)
 }
 
 // includesSource reports whether source adds nothing to the recorded connection string: it has the same chroot

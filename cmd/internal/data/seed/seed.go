@@ -6,9 +6,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
-	"crypto/subtle"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
@@ -51,11 +48,13 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 		return nil, err
 	}
 
-	if spec.SeedID, err = s.scan(ctx); err != nil {
+	ids, err := s.scan(ctx)
+	if err != nil {
 		s.Close()
 		return nil, err
 	}
 
+	spec.SeedID, spec.OtherSeedIDs = ids[0], ids[1:]
 	spec.Seed = s.populate
 	spec.SkipACL = s.acls.restrictedCount > 0 && spec.Super == ""
 	return s, nil
@@ -99,27 +98,20 @@ func (s *Seed) incompleteError(unread ops.Failures) error {
 	return s.env.Fail("", err, seedFromExport.With(s.name))
 }
 
-// scan reads the entire tree, which validates it, and collects statistics about its ACLs. It returns a hash of
-// the paths, values and ACLs. The hash ignores order, counters and ephemeral znodes, because those vary in a live
-// source whose content stays the same.
-func (s *Seed) scan(ctx context.Context) (string, error) {
-	sum := make([]byte, sha256.Size)
+// scan reads the entire tree, which validates it, and collects statistics about its ACLs. It returns the tree's
+// fingerprints.
+func (s *Seed) scan(ctx context.Context) ([]string, error) {
+	var sums fingerprints
 	for n, err := range s.tree.Nodes(ctx) {
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		if !n.Ephemeral {
 			s.acls.count(n.ACL)
-
-			h := sha256.New()
-			fmt.Fprintf(h, "%q %t %d %s", n.Path, n.Null, len(n.Data), n.Data)
-			for _, e := range n.ACL {
-				fmt.Fprintf(h, " %d %q %q", e.Perms, e.Scheme, e.ID)
-			}
-			subtle.XORBytes(sum, sum, h.Sum(nil))
+			sums.add(n, n.Path == s.tree.Root())
 		}
 	}
-	return hex.EncodeToString(sum), nil
+	return sums.strings(), nil
 }
 
 // populate writes the tree to the servers. It bypasses package mutation, since a new cluster has nothing to

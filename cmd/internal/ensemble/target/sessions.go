@@ -82,6 +82,21 @@ func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
 // HasConnected reports whether a session has ever been opened.
 func (s *Sessions) HasConnected() bool { return s.latest.Load() != nil }
 
+// Latest returns the session that was opened last, or nil.
+func (s *Sessions) Latest() *ops.Conn { return s.latest.Load() }
+
+// HasLogin reports whether the sessions that have been opened present a password, a Kerberos ticket or a client
+// certificate.
+func (s *Sessions) HasLogin() bool {
+	c := s.config.Load()
+	if c == nil {
+		return false
+	}
+
+	hasCertificate := c.TLS != nil && (c.TLS.Certificate != nil || c.TLS.CertificateFrom != nil)
+	return len(c.Auth) > 0 || c.Kerberos != nil || hasCertificate
+}
+
 // OpenForLoop is the dial function of the embedded Loop.
 func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	conn, err := s.openWaiting(ctx, waiting)
