@@ -9,15 +9,18 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// missingPerms returns the permissions that an ACL does not grant to the session. If the digest identities
-// are not enough, it asks the server for the session's other identities: the client's IP address and any from
-// SASL or a client certificate.
-func (i *importer) missingPerms(ctx context.Context, acl []ops.ACL) wire.Perm {
-	if i.serverIdentities == nil && ops.GrantedPerms(acl, i.digestIdentities, nil) != wire.PermAll {
-		ids, _ := i.conn.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
-		i.serverIdentities = append([]wire.Identity{}, ids...)
+// checkPassword records the first ACL that would lock the session out, because it has an old password of its user.
+func (i *importer) checkPassword(ctx context.Context, n Node, found comparison) {
+	if i.wrongPassword != nil || i.AllowLockout || i.takesTreeAsGiven() {
+		return
 	}
-	return wire.PermAll &^ ops.GrantedPerms(acl, i.digestIdentities, i.serverIdentities)
+
+	switch {
+	case found.action == Create:
+		i.wrongPassword = i.session.CheckPassword(ctx, n.Path, nil, n.ACL)
+	case found.needsFinalACL:
+		i.wrongPassword = i.session.CheckPassword(ctx, n.Path, found.old.ACL, n.ACL)
+	}
 }
 
 // Temporary returns the ACL that a znode has while an import is running. acl is the final ACL, and own holds

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -30,6 +31,16 @@ func RecordedChroot(t Tree) string {
 		return from.chroot
 	}
 	return ""
+}
+
+// Destination returns the path at which an import of t on c puts the root: o.Path, or else the tree's own path. It fails
+// with [ops.ErrBadArguments] if o.Path is not set, and t has a [RecordedChroot] but c has no chroot. The tree's own path
+// would then be that of an unrelated subtree.
+func (o ImportOptions) Destination(c *ops.Conn, t Tree) (string, error) {
+	if chroot := RecordedChroot(t); chroot != "" && o.Path == "" && c.Absolute("/") == "/" {
+		return "", errtext.New(ops.ErrBadArguments, "the source was exported with the chroot %s, but this connection has none: specify the destination path", chroot)
+	}
+	return cmp.Or(o.Path, t.Root()), nil
 }
 
 // warnOfOtherChroot warns if a copy is restored to its recorded path under a different chroot, and so ends up

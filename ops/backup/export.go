@@ -9,9 +9,9 @@ import (
 	"hash"
 	"hash/fnv"
 	"io"
-	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -233,4 +233,4 @@ func (f fingerprint) add(v ops.Visit) {
 
 // IsHidden reports whether an entry lacks its password hash: servers replace it by "x" for clients
 // without ADMIN permission.
-func IsHidden(e ops.ACL) bool { return e.Scheme == "digest" && strings.HasSuffix(e.ID, ":x") }
+func IsHidden(e ops.ACL) bool { return e.Scheme == "digest" && digest.IsHidden(e.ID) }

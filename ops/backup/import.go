@@ -47,6 +47,10 @@ type ImportOptions struct {
 	// restore otherwise fails with [ErrOpens]. An import to another path always keeps the ACL.
 	KeepRestricted bool
 
+	// AllowLockout writes an ACL even if it has another password for one of the session's users. The import otherwise
+	// fails with [ErrLockedOut].
+	AllowLockout bool
+
 	Memory   Memory // used to recognize znodes written by an interrupted import; may be nil
 	Progress Progress
 
@@ -58,9 +62,13 @@ type ImportOptions struct {
 	MaxAdvance int64
 	// SkipCostlyCounters advances as many counters as MaxAdvance allows, instead of failing with [ErrCounters].
 	SkipCostlyCounters bool
-	OnMessage          func(string) // receives warnings; may be nil
-	// OnCounters, if set, replaces the warnings about recorded counters. It is called before the first write. If
-	// the servers refuse to advance a counter, it is called again with only Refused and New set.
+	// RequireCounters makes the skipped counter of an existing znode [CounterReport.Fatal] too. Leave it unset for an
+	// import that runs regularly, which would otherwise fail every time because of a much-used lock.
+	RequireCounters bool
+	OnMessage       func(string) // receives warnings; may be nil
+	// OnCounters, if set, replaces the warnings about recorded counters, and the error for a fatal loss. It is called
+	// before the first write. If the servers refuse to advance a counter, it is called again with only Refused, New
+	// and Fatal set.
 	OnCounters func(CounterReport)
 }
 
@@ -133,12 +141,25 @@ func (e *DiffersError) Unwrap() error { return ops.ErrNodeExists }
 // After an interruption, call Apply again to resume.
 //
 // If the session may not read some existing znodes, Apply writes the rest and returns an [ops.Failures].
+//
+// Like the import command, Apply also fails in these cases:
+//
+//   - The tree was saved under a chroot, c has none, and Path is not set. The error is [ops.ErrBadArguments], and
+//     nothing is written.
+//   - An ACL has another password for c's user, and would lock that user out. The error is [ErrLockedOut], and nothing
+//     is written. A tree of the caller's own type is exempt if Path is not set.
+//   - The tree is from a mirror that may have private znodes, and every client could read a new znode. The error is
+//     [ops.ErrInvalidACL], and nothing is written. MapACL, Ignore.ACL or [ops.Config.DefaultACL] choose the ACL instead.
+//   - The sequence counter of a new znode cannot be restored, and none of MaxAdvance, SkipCostlyCounters and OnCounters
+//     is set. The error is [ErrCounters], and the znodes are written.
 func Apply(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (Counts, error) {
 	p, err := NewPlan(ctx, c, tree, o)
 	if err != nil || o.DryRun {
 		return p.Counts(), cmp.Or(err, p.Unread())
 	}
-	return p.Counts(), p.Run(ctx)
+
+	err = p.Run(ctx)
+	return p.Counts(), cmp.Or(err, p.importer.checkLostCounters())
 }
 
 // Plan holds the writes needed to make an ensemble's znodes match a tree.
@@ -149,7 +170,10 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 	i := newImporter(c, tree, o)
 	p := &Plan{i}
 
-	var err error
+	_, err := o.Destination(c, tree)
+	if err != nil {
+		return p, err
+	}
 	if i.ignored, err = parseTrackedSubtrees(ctx, selector.From(ctx).ForBothTrees(o.Ignore.Paths, i.root, tree.Root())); err != nil {
 		return p, err
 	}
@@ -167,6 +191,11 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 
 	if err := i.checkMissingParents(ctx); err != nil {
 		return p, err
+	}
+
+	if i.wrongPassword != nil {
+		err := fmt.Errorf("%w; log in with both passwords, or set ImportOptions.MapACL: %w", i.wrongPassword, ErrLockedOut)
+		return p, &ops.Error{Op: "import", Path: i.wrongPassword.Path, Err: err}
 	}
 
 	i.reportACLs()

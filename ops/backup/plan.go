@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/ops/inherit"
+	"github.com/zooctl/zooctl/internal/ops/lockout"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -26,12 +27,12 @@ type importer struct {
 	conn             *ops.Conn
 	tree             Tree
 	from             origin
-	digestIdentities []wire.ACL      // the session's digest identities
-	serverIdentities []wire.Identity // identities reported by WhoAmI; loaded lazily
-	root             string          // destination path
-	isRestore        bool            // root is the full path that the tree came from
-	keepsParent      bool            // root has the parent that the tree came from
-	isMove           bool            // the source is deleted afterwards
+	digestIdentities []wire.ACL // the session's digest identities
+	session          *lockout.Session
+	root             string // destination path
+	isRestore        bool   // root is the full path that the tree came from
+	keepsParent      bool   // root has the parent that the tree came from
+	isMove           bool   // the source is deleted afterwards
 	hashSeed         maphash.Seed
 	tasks            []task // indexed by the znode's position in the tree
 	positions        pathIndex
@@ -48,6 +49,8 @@ type importer struct {
 	sourceIgnored     []string            // patterns that were ignored when the tree was exported
 	counterLags       map[int]*counterLag // keyed by the znode's position in the tree
 	countersToAdvance []*counterLag
+	lostCounters      []string               // the znodes of the fatal reports that OnCounters has not received
+	wrongPassword     *lockout.PasswordError // for the first ACL that has one
 	inheritances      map[string]inheritance // keyed by parent path, for parents whose ACL the import does not write
 	childACLs         aclTable
 	prefetchedACLs    map[string][]wire.ACL // what the children of the current batch's existing parents inherit
@@ -69,6 +72,7 @@ func newImporter(c *ops.Conn, tree Tree, o ImportOptions) *importer {
 		tree:             cacheTree(tree),
 		from:             originOf(tree),
 		digestIdentities: c.Identities(),
+		session:          lockout.NewSession(c),
 		root:             cmp.Or(o.Path, tree.Root()),
 		hashSeed:         seed,
 		positions:        pathIndex{seed, make(map[uint64]int)},
@@ -209,6 +213,7 @@ func (i *importer) plan(ctx context.Context) error {
 				return err
 			}
 			i.checkNewACL(ctx, n, t)
+			i.checkPassword(ctx, n.Node, found[k])
 			i.recordWrittenACL(n, &t)
 			i.warnIfStaysOpen(n.Node, found[k].old)
 
@@ -296,7 +301,7 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 		if err := i.conn.CheckACL(ctx, n.ACL); err != nil {
 			return &ops.Error{Op: "import", Path: n.Path, Err: err}
 		}
-		t.missingPerms = i.missingPerms(ctx, i.temporaryACL(n.ACL))
+		t.missingPerms = wire.PermAll &^ i.session.Granted(ctx, i.temporaryACL(n.ACL))
 	}
 	if t.writeData && t.missingPerms&wire.PermWrite != 0 && i.Overwrite {
 		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: cannot write its data", ErrLockedOut)}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/ops/sequence"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
@@ -31,12 +32,41 @@ type CounterReport struct {
 	Skipped []string     // znodes whose counters do not fit MaxAdvance
 	Refused ops.Failures // znodes whose counters the servers refused to advance
 	New     []string     // the znodes in Skipped and Refused that the import creates
+
+	// Fatal means that the import should fail once it has written the znodes, because a new znode loses its counter.
+	// That is never so if the caller has set MaxAdvance or SkipCostlyCounters.
+	Fatal bool
 }
 
 func (r *CounterReport) noteIfNew(l *counterLag) {
 	if l.isNew {
 		r.New = append(r.New, l.path)
 	}
+}
+
+// reportCounters decides whether r is fatal, and passes it to OnCounters. Without that callback, it keeps a fatal
+// loss for [importer.checkLostCounters].
+func (i *importer) reportCounters(r CounterReport) {
+	lost := r.New
+	if i.RequireCounters && len(r.Skipped) > 0 {
+		lost = r.Skipped
+	}
+	r.Fatal = len(lost) > 0 && i.MaxAdvance == 0 && !i.SkipCostlyCounters
+
+	if i.OnCounters != nil {
+		i.OnCounters(r)
+	} else if r.Fatal {
+		i.lostCounters = append(i.lostCounters, lost...)
+	}
+}
+
+// checkLostCounters fails if the import has written its znodes with a fatal loss of counters.
+func (i *importer) checkLostCounters() error {
+	if len(i.lostCounters) == 0 {
+		return nil
+	}
+	return errtext.New(ErrCounters, "the znodes are written, but sequence numbers may repeat at %s: "+
+		"raise ImportOptions.MaxAdvance, or make it negative if you do not need the counters", zpath.Summarize(i.lostCounters))
 }
 
 // counterLag describes a destination znode whose counters may be behind the source's.
@@ -190,10 +220,9 @@ func (i *importer) planCounters(known pathIndex) error {
 		return &ops.Error{Op: "import", Path: costliestRequired, Err: err}
 	}
 
+	i.reportCounters(report)
 	unreported := inferred
-	if i.OnCounters != nil {
-		i.OnCounters(report)
-	} else {
+	if i.OnCounters == nil {
 		unreported = slices.Concat(report.Skipped, inferred)
 	}
 	if len(unreported) > 0 {
@@ -285,19 +314,22 @@ func (i *importer) reportRefusedCounters() {
 		}
 		reason := fmt.Errorf("cannot restore the znode's %s, so sequence numbers may repeat: %w", counter, refusal)
 		failure := &ops.Error{Op: "import", Path: l.path, Err: reason}
-		switch {
-		case required:
+		if required {
 			failure.Err = fmt.Errorf("%w; if you do not need the counters, pass --max-advance 0", reason)
 			i.failures = append(i.failures, failure)
-		case l.sequenceRecorded && i.OnCounters != nil:
+			continue
+		}
+
+		if l.sequenceRecorded {
 			report.Refused = append(report.Refused, failure)
 			report.noteIfNew(l)
-		default:
+		}
+		if !l.sequenceRecorded || i.OnCounters == nil {
 			i.warn("the counter of %s was not advanced, so sequence numbers may repeat: %v", l.path, refusal)
 		}
 	}
 
 	if len(report.Refused) > 0 {
-		i.OnCounters(report)
+		i.reportCounters(report)
 	}
 }

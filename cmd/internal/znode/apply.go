@@ -106,8 +106,6 @@ func (f *applyFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	// apply runs regularly, and must not fail every time because of a much-used lock.
-	plan.LostCounters.ToleratesExisting = true
 	n := toApplyCounts(plan.Counts())
 	return checkCounters(a, cmd, plan.LostCounters, cmp.Or(err, a.IO.Print(render.Text{Text: n.String(), Value: n})))
 }
@@ -135,6 +133,10 @@ func (f *applyFlags) write(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (*m
 
 	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+		if f.opts.Path, err = destinationOf(cmd, conn, tree, f.opts); err != nil {
+			return err
+		}
+
 		if !ask {
 			plan, err = g.NewPlan(ctx, conn, tree, f.opts, nil)
 			return err

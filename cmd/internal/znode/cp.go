@@ -26,7 +26,7 @@ type cpFlags struct {
 }
 
 func newCp(a *cli.App) *cobra.Command {
-	var f cpFlags
+	f := cpFlags{opts: backup.ImportOptions{RequireCounters: true}}
 	cmd := &cobra.Command{
 		Use:        "cp FROM TO",
 		SuggestFor: []string{"clone", "migrate"},

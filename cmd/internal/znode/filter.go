@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/internal/ops/find"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -112,7 +113,7 @@ func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 
 		_, typed := errors.AsType[*aclparse.PasswordError](err)
 		_, unread := errors.AsType[passwordReadError](err)
-		if unread || errors.Is(err, aclparse.ErrInvalidEntry) || (typed && secret != "x" && !aclparse.MayBeHash(secret)) {
+		if unread || errors.Is(err, aclparse.ErrInvalidEntry) || (typed && secret != "x" && !digest.MayBeHash(secret)) {
 			a.IO.Notice("--acl matches nothing: " + err.Error())
 		} else if e.Scheme == "auth" {
 			a.IO.Notice("--acl matches nothing: servers normally store the user's identities in place of auth; specify an identity, as in digest:USER:cdrwa")

@@ -39,7 +39,7 @@ type importFlags struct {
 }
 
 func newImport(a *cli.App) *cobra.Command {
-	var f importFlags
+	f := importFlags{opts: backup.ImportOptions{RequireCounters: true}}
 	cmd := &cobra.Command{
 		Use:        "import FILE|DIR|- [PATH]",
 		SuggestFor: []string{"restore", "load"},
@@ -110,20 +110,18 @@ func (f *importFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 	defer closeTree()
 
-	if err := requirePathForChroot(a, cmd, tree, f.opts.Path); err != nil {
-		return err
-	}
-
 	// The root is empty if neither the export directory nor the arguments specify a path.
 	if tree.Root() == "" {
 		return cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", args[0])
 	}
 
-	f.opts.Path = cmp.Or(f.opts.Path, tree.Root())
-
 	var plan *mutation.Plan
 	compare := func(report func(backup.Step)) error {
 		return g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+			if f.opts.Path, err = destinationOf(cmd, conn, tree, f.opts); err != nil {
+				return err
+			}
+
 			plan, err = g.NewPlan(ctx, conn, tree, f.opts, report)
 			return importFailure(args[0], err)
 		})

@@ -19,18 +19,16 @@ const finishCounters hints.Hint = "the znodes are written; before clients use th
 const refusedCountersHint = "the znodes are written; before clients use them, repeat the command with --auth as a user who may " +
 	"create and delete children there; if you do not need the counters, pass --max-advance 0"
 
-// checkCounters returns the outcome of a command that has written its znodes and ended with err. Losing the counter of
-// a new znode is an error, unless the user chose the limit or the command has failed already. It is then a warning.
+// checkCounters returns the outcome of a command that has written its znodes and ended with err. It adds a hint to
+// a fatal loss of counters, and warns of any other loss.
 func checkCounters(a *cli.App, cmd *cobra.Command, lost mutation.LostCounters, err error) error {
-	failsForSkipped := lost.SkippedNew || (len(lost.Skipped) > 0 && !lost.ToleratesExisting)
-
 	switch {
-	case err != nil, cmd.Flags().Changed("max-advance"):
-	case failsForSkipped:
+	case err != nil:
+	case lost.SkippedFatal:
 		hint := fmt.Sprintf("%s; with an explicit limit of %d, skipped counters cause only a warning", finishCountersHint(a, cmd, lost.Needed), backup.DefaultMaxAdvance)
 		err = &cli.Failure{Op: cmd.Name(), Err: lost.SkippedError(), Hint: hint}
 		lost.Skipped = nil
-	case lost.RefusedNew:
+	case lost.RefusedFatal:
 		err = &cli.Failure{Op: cmd.Name(), Err: errtext.New(backup.ErrCounters, "%s", lost.RefusedWarning()), Hint: refusedCountersHint}
 		lost.Refused = nil
 	}

@@ -16,7 +16,6 @@ import (
 type maxAdvance int64
 
 func addMaxAdvanceFlag(cmd *cobra.Command, steps *int64) {
-	*steps = backup.DefaultMaxAdvance
 	cmd.Flags().Var((*maxAdvance)(steps), "max-advance", "`STEPS`: the maximum number of writes used to restore sequence counters and versions; 0 skips restoring them")
 }
 
@@ -30,7 +29,9 @@ func (m *maxAdvance) Set(text string) error {
 	return nil
 }
 
-func (m *maxAdvance) String() string { return strconv.FormatInt(max(int64(*m), 0), 10) }
+func (m *maxAdvance) String() string {
+	return strconv.FormatInt(max(cmp.Or(int64(*m), backup.DefaultMaxAdvance), 0), 10)
+}
 
 // Type returns the type name shown in help.
 func (m *maxAdvance) Type() string { return "int" }

@@ -87,19 +87,14 @@ func rejectEmptyArgs(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// open opens the source tree and determines the destination path.
+// open opens the source tree. It fails if neither the tree nor the arguments have a destination path.
 func (f *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
 	tree, closeTree, err := f.openSource(a, cmd)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := requirePathForChroot(a, cmd, tree, f.opts.Path); err != nil {
-		closeTree()
-		return nil, nil, err
-	}
 
-	f.opts.Path = cmp.Or(f.opts.Path, tree.Root())
-	if f.opts.Path == "" {
+	if cmp.Or(f.opts.Path, tree.Root()) == "" {
 		closeTree()
 		return nil, nil, cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", f.file)
 	}
@@ -161,6 +156,10 @@ func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 
 	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+		if f.opts.Path, err = destinationOf(cmd, conn, tree, f.opts); err != nil {
+			return err
+		}
+
 		plan, err = f.compareAndPrint(ctx, a, g, conn, tree)
 		return err
 	})

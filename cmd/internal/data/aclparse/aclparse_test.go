@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -20,7 +21,7 @@ func FuzzNoWordBecomesAHash(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		e, err := ParseAndHash(text, fixedPassword)
-		if _, secret, _ := strings.Cut(e.ID, ":"); err == nil && e.Scheme == "digest" && !IsHash(secret) {
+		if _, secret, _ := strings.Cut(e.ID, ":"); err == nil && e.Scheme == "digest" && !digest.IsHash(secret) {
 			t.Errorf("ParseAndHash(%q) = %v, want a hashed password", text, e)
 		}
 	})

@@ -3,36 +3,16 @@
 package aclparse
 
 import (
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/netip"
-	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/ops"
 )
-
-// IsHash reports whether secret, the part of a digest ID after "USER:", is a base64-encoded SHA-1 hash. SHA-1
-// is ZooKeeper's default digest algorithm.
-func IsHash(secret string) bool { return decodedSize(secret) == 20 }
-
-// MayBeHash is like IsHash but accepts the hash length of any digestAlg setting. It can be wrong, because a
-// random password may look like one of the longer hashes.
-func MayBeHash(secret string) bool {
-	return slices.Contains([]int{20, 28, 32, 48, 64}, decodedSize(secret))
-}
-
-// decodedSize returns the number of bytes that text encodes in base64, or 0 if it is not valid base64.
-func decodedSize(text string) int {
-	data, err := base64.StdEncoding.DecodeString(text)
-	if err != nil {
-		return 0
-	}
-	return len(data)
-}
 
 // IsSecretReference reports whether text is a reference to a secret: @FILE or env:VAR.
 func IsSecretReference(text string) bool {
@@ -69,7 +49,7 @@ func Parse(text string) (wire.ACL, error) {
 		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: expected ip:ADDRESS:PERMISSIONS, with no host name or brackets, such as ip:10.0.0.0/8:r", text)
 	case hasMistypedPerms(e, text):
 		return e, errtext.New(ErrInvalidEntry, "invalid ACL: %q: permissions are letters from cdrwa, such as :cdrwa for all of them", text)
-	case e.Scheme != "digest" || IsHash(secret):
+	case e.Scheme != "digest" || digest.IsHash(secret):
 	case user == "":
 		return e, errors.New("the digest ACL entry has no user name")
 	case secret != "" && !IsSecretReference(secret):
@@ -93,7 +73,7 @@ func parseFields(text string) (wire.ACL, error) {
 	}
 	_, addrErr := netip.ParseAddr(e.ID)
 	_, secret, _ := strings.Cut(id, ":")
-	colonIsInID := (e.Scheme == "ip" && addrErr == nil) || (e.Scheme == "digest" && !MayBeHash(secret))
+	colonIsInID := (e.Scheme == "ip" && addrErr == nil) || (e.Scheme == "digest" && !digest.MayBeHash(secret))
 	if !colonIsInID {
 		e.ID, e.Perms = id, 0
 	}
@@ -128,7 +108,7 @@ type PasswordFunc func(user, passwordRef string) (string, error)
 // store.
 func HashPassword(e wire.ACL, passwords PasswordFunc) (wire.ACL, error) {
 	user, passwordRef, _ := strings.Cut(e.ID, ":")
-	if e.Scheme != "digest" || IsHash(passwordRef) {
+	if e.Scheme != "digest" || digest.IsHash(passwordRef) {
 		return e, nil
 	}
 	password, err := passwords(user, passwordRef)

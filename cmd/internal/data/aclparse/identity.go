@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -47,7 +48,7 @@ func (id Identity) StoredForms() []string {
 
 // String returns the identity with any possible password redacted.
 func (id Identity) String() string {
-	if user, secret, isDigest := digestParts(id.text); isDigest && len(secret) > 1 && !IsSecretReference(secret) && !IsHash(secret) {
+	if user, secret, isDigest := digestParts(id.text); isDigest && len(secret) > 1 && !IsSecretReference(secret) && !digest.IsHash(secret) {
 		return "digest:" + user + " with that text as its hash"
 	}
 	return id.text

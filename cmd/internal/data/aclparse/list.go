@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -32,7 +33,7 @@ func continuesName(before, separator, after string) bool {
 		return false
 	case scheme == "digest":
 		secret, _, _ := strings.Cut(rest, ":")
-		return IsHash(secret) || IsSecretReference(rest)
+		return digest.IsHash(secret) || IsSecretReference(rest)
 	}
 
 	if end := strings.IndexAny(rest, ",; \t"); end >= 0 { // more entries follow

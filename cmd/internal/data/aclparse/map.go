@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -36,7 +37,7 @@ func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) er
 	if err != nil || newIdentity.Perms != wire.PermAll {
 		return errors.New("in OLD=NEW, NEW must be SCHEME:ID without permissions, because only the identity is replaced")
 	}
-	if _, secret, _ := digestParts(newIdentity.Scheme + ":" + newIdentity.ID); newIdentity.Scheme != "digest" || !MayBeHash(secret) {
+	if _, secret, _ := digestParts(newIdentity.Scheme + ":" + newIdentity.ID); newIdentity.Scheme != "digest" || !digest.MayBeHash(secret) {
 		if newIdentity, err = ParseAndHash(parts[2], passwords); err != nil {
 			return err
 		}

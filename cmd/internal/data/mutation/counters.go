@@ -19,22 +19,19 @@ type LostCounters struct {
 	Needed  int64        // the --max-advance that they need
 	Refused ops.Failures // the servers refused to advance them
 
-	// SkippedNew and RefusedNew report whether the command creates one of the znodes in Skipped or Refused.
-	SkippedNew, RefusedNew bool
-
-	// ToleratesExisting makes the skipped counter of an existing znode a warning instead of an error.
-	ToleratesExisting bool
+	// SkippedFatal and RefusedFatal are the [backup.CounterReport.Fatal] of Skipped and Refused.
+	SkippedFatal, RefusedFatal bool
 }
 
 func (l *LostCounters) add(r backup.CounterReport) {
 	if len(r.Skipped) > 0 {
 		l.Skipped = slices.Compact(slices.Sorted(slices.Values(append(l.Skipped, r.Skipped...))))
 		l.Needed = max(l.Needed, r.Needed) // undo applies the limit to each subtree
-		l.SkippedNew = l.SkippedNew || len(r.New) > 0
+		l.SkippedFatal = l.SkippedFatal || r.Fatal
 	}
 	if len(r.Refused) > 0 {
 		l.Refused = append(l.Refused, r.Refused...)
-		l.RefusedNew = l.RefusedNew || len(r.New) > 0
+		l.RefusedFatal = l.RefusedFatal || r.Fatal
 	}
 }
 

@@ -5,13 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/ops/lockout"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/backup"
 )
 
 // recordDryRun runs c.write so that its writes are recorded in g.DryRun instead of being sent. A dry run
@@ -82,10 +81,10 @@ func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, acti
 	parents := slices.Sorted(maps.Keys(set))
 
 	found, _ := conn.ACLs(ctx, parents) // best effort: only a warning depends on it
-	k := newACLCheck(conn)
+	session := lockout.NewSession(conn)
 	var restricted []string
 	for i, f := range found {
-		if f.Err == nil && k.denies(ctx, f.ACL, perm) {
+		if f.Err == nil && session.Lacks(ctx, f.ACL, perm) {
 			restricted = append(restricted, parents[i])
 		}
 	}
@@ -98,14 +97,4 @@ func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, acti
 		where += fmt.Sprintf(" and %d more", len(restricted)-1)
 	}
 	g.Notice(fmt.Sprintf("%s: this session lacks the permission %s on %s, so the servers would refuse to %s children there", g.Command, name, where, action))
-}
-
-// denies reports whether the session is known to lack a permission under an ACL.
-func (c *aclCheck) denies(ctx context.Context, entries []wire.ACL, perm wire.Perm) bool {
-	mayBeOwn := func(e wire.ACL) bool {
-		user, _, _ := strings.Cut(e.ID, ":")
-		isUser := func(own wire.ACL) bool { return strings.HasPrefix(own.ID, user+":") }
-		return e.Perms&perm != 0 && ((e.Scheme != "digest" && c.serverIDs == nil) || (backup.IsHidden(e) && slices.ContainsFunc(c.sessionDigests, isUser)))
-	}
-	return !c.permits(ctx, entries, perm) && !slices.ContainsFunc(entries, mayBeOwn)
 }

@@ -8,7 +8,10 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/ops/journal"
+	"github.com/zooctl/zooctl/internal/ops/lockout"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/internal/wire"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -77,6 +80,10 @@ func (p *Plan) compare(ctx context.Context, tree backup.Tree, opts backup.Import
 
 	var err error
 	p.plan, err = backup.NewPlan(ctx, p.conn, tree, opts)
+	if wrong, ok := errors.AsType[*lockout.PasswordError](err); ok {
+		hint := "check the password; add --map-acl " + shellquote.Word("digest:"+wrong.User+"=auth:") + " to use the password of --auth instead, or pass both passwords with --auth"
+		return &failure.Failure{Op: p.gate.Command, Path: wrong.Path, Err: wrong, Hint: hint}
+	}
 	return err
 }
 

@@ -24,9 +24,7 @@ type planReview struct {
 }
 
 func newPlanReview(ctx context.Context, conn *ops.Conn, root, sourceRoot string) *planReview {
-	acls := newACLCheck(conn)
-	acls.restores = true
-	return &planReview{root: root, sourceRoot: sourceRoot, acls: acls, matchTally: selector.From(ctx)}
+	return &planReview{root: root, sourceRoot: sourceRoot, acls: newACLCheck(conn), matchTally: selector.From(ctx)}
 }
 
 func (r *planReview) checkStep(ctx context.Context, s backup.Step) {

@@ -142,8 +142,10 @@ func (s *Seed) populate(ctx context.Context, servers []string) error {
 func (s *Seed) write(ctx context.Context, conn *ops.Conn) (counts backup.Counts, warnings []string, err error) {
 	bar := s.env.Progress("seeded", 0)
 	defer bar.Stop()
-	// Overwrite affects only "/", because the cluster is new.
-	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.makeStorable, Progress: bar.Show}
+
+	// Overwrite affects only "/", because the cluster is new. It has no other applications that a missing chroot could
+	// harm, and the session is not that of the source's users.
+	opts := backup.ImportOptions{Path: s.tree.Root(), Overwrite: true, AllowLockout: true, MapACL: s.acls.makeStorable, Progress: bar.Show}
 	opts.OnMessage = func(line string) {
 		line, _, _ = strings.Cut(line, ": --max-advance") // drop the hint about an import flag that does not apply here
 		warnings = append(warnings, line)

@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/wire"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -47,7 +48,7 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	// Servers ignore an auth entry's ID, so mistyped permissions would grant everything.
 	case err != nil, aclparse.AuthID(text) != "":
 		return e, errors.New("expected \"parent\" or a list of SCHEME:ID:PERMISSIONS entries, such as auth::cdrwa,world:anyone:r")
-	case e.Scheme != "digest" || aclparse.IsHash(secret):
+	case e.Scheme != "digest" || digest.IsHash(secret):
 		return e, nil
 	}
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/zk/digest"
 )
 
 var (
@@ -75,5 +76,5 @@ func holdsPassword(scheme, user, rest string) bool {
 	}
 
 	hash, _, _ := strings.Cut(rest, ":")
-	return !aclparse.IsSecretReference(rest) && !aclparse.IsHash(hash)
+	return !aclparse.IsSecretReference(rest) && !digest.IsHash(hash)
 }
