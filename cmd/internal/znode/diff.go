@@ -92,7 +92,7 @@ func (f *diffFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 			a.IO.Notice(err.Error())
 			diverged = err
 		} else if err != nil {
-			return suggestLocalFile(s.AddValueHint(sides[1-i], compareValue, err), args)
+			return suggestLocalFile(s.ExplainPlainFile(ctx, sides[1-i], compareValue, err), args)
 		}
 		defer closeTree()
 

@@ -16,7 +16,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/render"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/znode/internal/transfer"
-	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -150,16 +149,17 @@ func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup
 		return nil, nil, err
 	}
 
+	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
+	defer cancel()
+
 	if source.Disk == "" {
 		tree, closeTree, err := env.OpenLocal(cmd.Context(), name, root)
-		if bad, ok := location.PlainFileFailure(name, err); ok && root != "" {
-			bad.Hint = location.SetFromFile.With(root, hints.File(name))
+		if err != nil && root != "" {
+			err = env.File(name).ExplainPlainFile(ctx, env.Subtree(root), location.SetFromFile, err)
 		}
 		return tree, closeTree, err
 	}
 
-	ctx, cancel := a.Sessions.WithTimeout(cmd.Context())
-	defer cancel()
 	return location.RejectDiverged(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 }
 

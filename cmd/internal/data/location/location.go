@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
@@ -25,9 +24,6 @@ import (
 )
 
 const copyQuota hints.Hint = "note: the quota of {path} is not copied; to set the quota again, run `zooctl quota set COPY LIMITS`, where COPY stands for the new znode path of {path}"
-
-// SetFromFile is the hint for a file that is not an export.
-const SetFromFile hints.Hint = "if the file is the value of a single znode, run `zooctl set {path} --file {file} --create`"
 
 // Location is a parsed location argument, such as the source or destination of diff, cp or mv. It refers to a
 // live subtree, a subtree in a ZooKeeper data directory, an export file, or an export directory.
@@ -236,7 +232,7 @@ func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (file
 func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ignore) (backup.Tree, func(), error) {
 	tree, closeTree, err := l.Open(ctx, other)
 	if err != nil && !IsDiverged(err) {
-		return nil, nil, l.AddValueHint(other, SetFromFile, err)
+		return nil, nil, l.ExplainPlainFile(ctx, other, SetFromFile, err)
 	}
 
 	if tally := selector.From(ctx); other.Znode && len(ignore.Paths) > 0 {
@@ -286,29 +282,6 @@ func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 		return nil, nil, mixed
 	}
 	return backup.Without(c, backup.Ignore{Counters: ignore.Counters}), func() { _ = f.Close() }, err
-}
-
-// PlainFileFailure returns the failure in err if it says that the file name is not an export, and has no hint yet.
-func PlainFileFailure(name string, err error) (*failure.Failure, bool) {
-	bad, ok := errors.AsType[*failure.Failure](err)
-	return bad, ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && name != "-" && !isDirectory(name)
-}
-
-// AddValueHint adds hint to the error for a file that is not an export. The user may have meant the file as the value
-// of other. The placeholders of hint are the znode and the file.
-func (l Location) AddValueHint(other Location, hint hints.Hint, err error) error {
-	if !l.IsLocal() || !other.Znode {
-		return err
-	}
-
-	if bad, ok := PlainFileFailure(l.Path, err); ok {
-		path := other.Path
-		if strings.HasSuffix(path, "/") {
-			path += filepath.Base(l.Path)
-		}
-		bad.Hint = other.Addressed(hint.With(path, hints.File(l.Path)))
-	}
-	return err
 }
 
 // WarnOfQuotas warns about each quota in a subtree that is copied to l. Servers store quotas outside the subtree, so

@@ -16,14 +16,11 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
-	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
 const copyFromDisk hints.Hint = "you can only read from it, as in `zooctl cp disk:{dir} TO`"
-
-const saveValue hints.Hint = "to save the value in a file, run `zooctl get {path} > {file}`; for a directory that also has the ACL, end the name with /"
 
 // KeepOrOverwrite is the hint for existing znodes that differ from the source of a copy.
 const KeepOrOverwrite hints.Hint = "use --keep-existing to create only the missing znodes, or --overwrite to also update the znodes that differ; add --dry-run to preview the changes"
@@ -58,9 +55,8 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 		return CopyResult{}, err
 	}
 
-	if isValueToFileName(ctx, from, to) {
-		hint := from.Addressed(saveValue.With(from.Path, hints.File(to.Path)))
-		return CopyResult{}, to.Fail(to.Path, &failure.UsageError{Reason: "the copy would be a directory, not a file", Hint: hint}, "")
+	if err := rejectDownload(ctx, from, to); err != nil {
+		return CopyResult{}, err
 	}
 
 	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
@@ -119,29 +115,6 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 
 	n.Flaw = WorstFlaw(to.Warn, mixed, cmp.Or(diverged, unread.OrNil()))
 	return n, nil
-}
-
-// fileExtension matches the end of a file's name, but not a number or a port, as in v1.2 or db.lan:80.
-var fileExtension = lazyregexp.New(`\.[A-Za-z][A-Za-z0-9]*$`)
-
-// isValueToFileName reports whether a single znode such as /solrconfig.xml would become a new directory with the same
-// extension. Writing a plain file instead would silently drop the ACL from a backup.
-func isValueToFileName(ctx context.Context, from, to location.Location) bool {
-	extension := fileExtension().FindString(from.Path)
-	if !from.Znode || !to.IsLocal() || !isDirectory(to) || extension == "" || filepath.Ext(to.Path) != extension {
-		return false
-	}
-	if _, err := os.Stat(to.Path); err == nil {
-		return false
-	}
-
-	// The copy itself reports any error.
-	conn, err := from.Ensemble.Conn(ctx)
-	if err != nil {
-		return false
-	}
-	stat, err := conn.Stat(ctx, from.Path)
-	return err == nil && stat.NumChildren == 0 && stat.DataLength > 0
 }
 
 // explainUnfinishedMove replaces the --overwrite hint if the destination holds the only copy of znodes from
