@@ -76,6 +76,7 @@ docs: ## rewrite the tables of the manual that come from the code
 
 update: ## rewrite the expected output of the scripts, transcripts and screens; look at what changed
 	go test $(scripted) -run TestScript -update
+	go test ./cmd/internal/znode -run TestCopyMatrix -update
 	go test ./scripts/e2e/manual -run TestTranscripts -update
 	ZOOCTL_UPDATE_SCREENS=yes go test -count=1 -skip '^TestScript$$' ./cmd/internal/admin ./cmd/internal/browse ./cmd/internal/repl ./cmd/internal/work
 

@@ -94,7 +94,7 @@ func (m *copyMatrix) check(t *testing.T, c copyCell) (result string) {
 
 		for _, name := range violated {
 			if !o.isAccepted(name) {
-				t.Logf("%s: %s\nstderr: %s\nto repeat: COPY_CELL=%s make test pkg=./cmd/internal/znode run=TestCopyMatrix", name, copyInvariants[name].fault, o.stderr, c)
+				t.Errorf("%s: %s\nstderr: %s\nto repeat: COPY_CELL=%s make test pkg=./cmd/internal/znode run=TestCopyMatrix", name, copyInvariants[name].fault, o.stderr, c)
 			}
 		}
 	})

@@ -37,7 +37,8 @@ or directory.
 
 TO is the path of the copy, not its parent. cp skips ephemeral and identical znodes, and never
 deletes znodes. It reads a live subtree as of one moment, and writes one smaller than 256 KiB and 1000
-znodes atomically. Below another parent, an open subtree inherits that parent's ACL, if it is private.
+znodes atomically. An open subtree that is copied to another parent inherits that parent's ACL, if
+it is private.
 
 A text file that has the same name as the znode TO, and is not an export, is copied as its value.
 To save a value in a plain file, redirect the output of 'get'.
