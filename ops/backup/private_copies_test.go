@@ -137,13 +137,13 @@ func TestOpenZnodeBelowUnreadableParentIsNotCreated(t *testing.T) {
 }
 
 // oneZnode is a caller's own tree, which records no chroot.
-type oneZnode string
+type oneZnode backup.Node
 
-func (z oneZnode) Root() string { return string(z) }
+func (z oneZnode) Root() string { return z.Path }
 
 func (z oneZnode) Nodes(context.Context) iter.Seq2[backup.Node, error] {
 	return func(yield func(backup.Node, error) bool) {
-		yield(backup.Node{Path: string(z), ACL: wire.WorldACL()}, nil)
+		yield(backup.Node(z), nil)
 	}
 }
 
@@ -152,10 +152,10 @@ func TestOwnTreeIsRestoredUnderChroot(t *testing.T) {
 	create(t, c, "/root", "", c.Identities()...)
 	chrooted := dialChroot(t, servers, "/root")
 
-	must.Get(backup.Apply(t.Context(), chrooted, oneZnode("/app"), backup.ImportOptions{}))(t)
+	must.Get(backup.Apply(t.Context(), chrooted, oneZnode{Path: "/app"}, backup.ImportOptions{}))(t)
 	assert.Equal(t, wire.WorldACL(), aclOf(t, c, "/root/app"), "ACL at the tree's own path")
 
-	must.Get(backup.Apply(t.Context(), chrooted, oneZnode("/app"), backup.ImportOptions{Path: "/copy"}))(t)
+	must.Get(backup.Apply(t.Context(), chrooted, oneZnode{Path: "/app"}, backup.ImportOptions{Path: "/copy"}))(t)
 	assert.Equal(t, c.Identities(), aclOf(t, c, "/root/copy"), "ACL at another path")
 }
 
@@ -187,18 +187,31 @@ func TestImportWarnsOfMixedExport(t *testing.T) {
 	}
 }
 
-func TestRestrictedRootDoesNotKeepACopyOfItsChildOpen(t *testing.T) {
+func TestExportMarksEachTopmostPrivateZnode(t *testing.T) {
 	_, c := startWithAuth(t, alice)
-	ctx := t.Context()
-	create(t, c, "/vault", "", c.Identities()...)
-	create(t, c, "/stage", "")
-	create(t, c, "/stage/key", "")
-	must.Get(c.SetACL(ctx, "/", c.Identities(), ops.Any))(t)
-	t.Cleanup(func() { must.Get(c.SetACL(context.WithoutCancel(ctx), "/", wire.WorldACL(), ops.Any))(t) })
-	file := export(t, c, "/stage", backup.ExportOptions{})
+	create(t, c, "/app", "")
+	create(t, c, "/app/a", "", c.Identities()...)
+	create(t, c, "/app/a/open", "", wire.WorldACL()...)
+	create(t, c, "/app/a/open/private", "", c.Identities()...)
+	create(t, c, "/app/ab", "")
+	create(t, c, "/app/b", "", c.Identities()...)
 
-	for path, want := range map[string][]ops.ACL{"/vault/stage": c.Identities(), "/renamed": wire.WorldACL()} {
-		must.Get(backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{Path: path}))(t)
-		assert.Equal(t, want, aclOf(t, c, path+"/key"), "ACL below %s", path)
+	own := fmt.Sprintf(`"acl":[%q]`, ops.FormatACL(c.Identities()[0]))
+	want := []string{
+		`{"format":"zooctl-export/1","root":"/app"}`,
+		`{"path":"/app"}`,
+		`{"path":"/app/a",` + own + `,"explicit_acls":true}`,
+		`{"path":"/app/a/open","acl":["world:anyone:cdrwa"]}`,
+		`{"path":"/app/a/open/private",` + own + `}`,
+		`{"path":"/app/ab"}`,
+		`{"path":"/app/b",` + own + `,"explicit_acls":true}`,
+		`{"end":6,"stable":true}`,
+		``,
 	}
+	file := export(t, c, "/app", backup.ExportOptions{})
+	assert.Equal(t, strings.Join(want, "\n"), string(file), "export")
+
+	var converted bytes.Buffer
+	must.Get(backup.Write(t.Context(), must.Get(backup.OpenFile(bytes.NewReader(file)))(t), &converted, backup.Format{}, nil))(t)
+	assert.Equal(t, string(file), converted.String(), "copy of the export")
 }

@@ -47,6 +47,30 @@ func TestCopyMatrix(t *testing.T) {
 	}
 }
 
+// TestCopyExamples runs one cell of [TestCopyMatrix] for each way in which a copy could publish a value.
+func TestCopyExamples(t *testing.T) {
+	t.Parallel()
+
+	m := newCopyMatrix(t)
+	for _, name := range []string{
+		"open,deep,private,dir,-,elsewhere,missing,private,-,admin,apply,-",
+		"open,deep,private,yaml,-,elsewhere,missing,private,-,admin,import,-",
+		"open,deep,private,dir+yaml,-,same,private,private,-,admin,apply,-",
+		"open,deep,private,dir,-,same,private,private,-,admin,apply,-",
+		"open,deep,private,dir,-,same,missing,private,-,admin,import,-",
+		"open,deep,private,nested-dir,-,elsewhere,missing,private,-,admin,apply,-",
+		"open,deep,open,mv,-,elsewhere,missing,private,-,admin,mv,-",
+		"private-child,deep,open,yaml+json,added,same,missing,open,-,admin,import,-",
+		"private-child,deep,open,mirror,-,same,missing,open,-,admin,go,-",
+		"private-child,deep,open,mirror+yaml,-,same,missing,open,-,admin,import,-",
+		"private-child,deep,open,mirror+dir,-,same,missing,open,-,admin,cp,-",
+		"private-child,deep,open,nested-mirror,-,same,missing,open,-,admin,apply,-",
+		"open,chroot,open,mirror,-,no-path,missing,open,-,anonymous,apply,-",
+	} {
+		m.check(t, parseCopyCell(t, name))
+	}
+}
+
 func (m *copyMatrix) checkFixedSample(t *testing.T) {
 	update := flag.Lookup("update").Value.String() == "true"
 

@@ -60,9 +60,8 @@ created, and reports any other files. If a znode becomes unreadable, its file is
 znodes are mirrored too, but 'apply' and 'import' skip their files.
 
 zooctl warns if DIR was mirrored from other servers or another chroot, and keeps the files while PATH
-is missing there. Omitting the chroot of the same servers is an error. After a data loss, zooctl
-keeps the files while PATH is missing or empty, and then gives an import up to 20 seconds to finish.
-The files have no ACLs, so they do not replace a backup.
+is missing there. After a data loss, zooctl keeps the files, which have no ACLs, while PATH is missing
+or empty. It then gives an import up to 20 seconds to finish.
 
 CMD runs after each change, and receives the same input as with 'watch'. CMD also runs at startup if
 there are znodes to mirror or if files were removed. Files are not updated while CMD runs.

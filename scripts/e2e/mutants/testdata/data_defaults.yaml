@@ -120,15 +120,15 @@
   test: TestScript/cli/zkcli_literal_paths
 
 - promise: A restore without its chroot needs a path.
-  file: cmd/internal/znode/source_chroot.go
-  old: 't.Chroot != ""'
-  new: 't != nil'
+  file: ops/backup/chroot.go
+  old: 'chroot != "" && o.Path == ""'
+  new: 'chroot == "/" && o.Path == ""'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/wrong_ensemble
 
 - promise: A wrong password in an ACL is rejected.
   file: cmd/internal/data/mutation/acl_check.go
-  old: 'k.wrongPasswordUser != "" && !k.lockoutUncertain'
+  old: 'k.wrongPassword != nil && !k.lockoutUncertain'
   new: 'false'
   package: ./cmd/internal/znode
   test: TestScript/cli/wrong_password

@@ -162,22 +162,22 @@
   test: TestScript/cli/related_command_syntax
 
 - promise: In Go, the export of a chroot is not restored at the real root.
-  file: ops/backup/import_file.go
+  file: ops/backup/chroot.go
   old: 'c.Absolute("/") == "/"'
   new: 'c.Absolute("/") == ""'
   package: ./ops/backup
   test: TestImportOfChrootNeedsDestination
 
 - promise: In Go, losing the counter of a new znode is an error.
-  file: ops/backup/import_file.go
-  old: 'len(r.lost) == 0'
-  new: 'len(r.lost) >= 0'
+  file: ops/backup/plan_counters.go
+  old: 'len(i.lostCounters) == 0'
+  new: 'len(i.lostCounters) >= 0'
   package: ./ops/backup
   test: TestImportFailsIfNewZnodeLosesItsCounter
 
 - promise: In Go, an import does not restore an old password.
-  file: ops/backup/import_file.go
-  old: 'cmp.Or(err, review.lockout)'
-  new: 'cmp.Or(err)'
+  file: ops/backup/import.go
+  old: 'if i.wrongPassword != nil {'
+  new: 'if false {'
   package: ./ops/backup
   test: TestImportDoesNotRestoreOldPassword

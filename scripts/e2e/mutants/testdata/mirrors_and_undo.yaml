@@ -22,9 +22,9 @@
   test: TestEmptyRootDoesNotStartTheTimeout
 
 - promise: A mirror without its chroot changes nothing.
-  file: cmd/internal/znode/mirror.go
-  old: 'm.mirrorOpts.Source); chroot != "" {'
-  new: 'm.mirrorOpts.Source); chroot == "/" {'
+  file: cmd/internal/znode/recorded_source.go
+  old: 'if chroot == "" {'
+  new: 'if chroot != "/" {'
   package: ./cmd/internal/znode
   test: TestScript/cli/mirror_without_chroot
 

@@ -23,10 +23,10 @@
 
 - promise: A move below a private parent inherits its ACL.
   file: ops/backup/move.go
-  old: 'inherits || err != nil'
-  new: '(inherits && false) || err != nil'
+  old: 'ops.CreateOptions{ACL: acl,'
+  new: 'ops.CreateOptions{ACL: append(acl[:0:0], z.effectiveACL()...),'
   package: ./cmd/internal/znode
-  test: TestScript/cli/private_copies
+  test: TestCopyExamples
 
 - promise: A move below a private parent can be resumed.
   file: cmd/internal/znode/internal/transfer/move_subtree.go
@@ -43,9 +43,9 @@
   test: TestRestoreIsExactBelowRestrictedRootOnly
 
 - promise: Undo is exact below a private chroot.
-  file: ops/backup/chroot.go
-  old: '(isOwnTree && path == "") ||'
-  new: '(isOwnTree && false) ||'
+  file: ops/backup/plan.go
+  old: ' || i.takesTreeAsGiven()'
+  new: ''
   package: ./ops/backup
   test: TestOwnTreeIsRestoredUnderChroot
 
@@ -57,18 +57,18 @@
   test: TestExportListsOnlyTheACLsThatAreOpenOnPurpose
 
 - promise: The export of a private tree lists every ACL.
-  file: ops/backup/export.go
-  old: 'n.listsACL || header.ExplicitACLs'
-  new: 'n.listsACL || false'
+  file: ops/backup/explicit_acls.go
+  old: 'n.listsACL = true'
+  new: 'n.listsACL = false'
   package: ./ops/backup
   test: TestExportListsOnlyTheACLsThatAreOpenOnPurpose
 
 - promise: A record that is added to a private export inherits.
-  file: ops/backup/read.go
-  old: 'rd.noACL || rd.explicitACLs'
-  new: 'rd.noACL'
+  file: ops/backup/explicit_acls.go
+  old: 'n.ACL == nil && isMarked'
+  new: 'false'
   package: ./cmd/internal/znode
-  test: TestScript/cli/private_copies
+  test: TestCopyExamples
 
 - promise: A restore refuses to open a private znode.
   file: ops/backup/default_acl.go
@@ -92,23 +92,23 @@
   test: TestImportWarnsOfMixedExport
 
 - promise: apply fails if a new znode loses its counter.
-  file: cmd/internal/znode/lost_counters.go
-  old: 'lost.SkippedNew || '
-  new: ''
+  file: ops/backup/plan_counters.go
+  old: 'lost := r.New'
+  new: 'lost := r.New[:0]'
   package: ./cmd/internal/znode
   test: TestScript/cli/skipped_counters
 
 - promise: A copy fails if an ACL makes a new znode lose its counter.
   file: cmd/internal/znode/lost_counters.go
-  old: 'case lost.RefusedNew:'
+  old: 'case lost.RefusedFatal:'
   new: 'case false:'
   package: ./cmd/internal/znode
   test: TestScript/cli/skipped_counters
 
 - promise: apply tolerates that an existing znode loses its counter.
-  file: cmd/internal/znode/apply.go
-  old: 'ToleratesExisting = true'
-  new: 'ToleratesExisting = false'
+  file: ops/backup/plan_counters.go
+  old: 'i.RequireCounters && '
+  new: ''
   package: ./cmd/internal/znode
   test: TestScript/cli/skipped_counters
 
@@ -119,9 +119,44 @@
   package: ./cmd/internal/znode
   test: TestScript/cli/hand_made_directory
 
-- promise: A restricted root does not keep a copy of its child open.
+- promise: An open tree stays open only below its own parent.
   file: ops/backup/choose_acl.go
-  old: ' && !i.leavesTopLevel'
+  old: 'i.keepsParent && '
+  new: ''
+  package: ./cmd/internal/znode
+  test: TestCopyExamples
+
+- promise: A mirror that may be private is not imported as a public tree.
+  file: ops/backup/default_acl.go
+  old: '!n.mayBePrivate || '
+  new: 'true || '
+  package: ./cmd/internal/znode
+  test: TestCopyExamples
+
+- promise: A converted mirror stays marked.
+  file: ops/backup/explicit_acls.go
+  old: ' || n.mayBePrivate'
+  new: ''
+  package: ./cmd/internal/znode
+  test: TestCopyExamples
+
+- promise: An open copy inside another directory inherits.
+  file: internal/ops/folder/nested.go
+  old: 'if listsOpenRoot {'
+  new: 'if false {'
+  package: ./cmd/internal/znode
+  test: TestCopyExamples
+
+- promise: The mirror of a chroot needs a destination.
+  file: internal/ops/folder/metadata.go
+  old: 'strings.TrimSuffix(chroot, "/")'
+  new: 'chroot[:0]'
+  package: ./cmd/internal/znode
+  test: TestCopyExamples
+
+- promise: Undo may restore an old password.
+  file: ops/backup/access.go
+  old: ' || i.takesTreeAsGiven()'
   new: ''
   package: ./ops/backup
-  test: TestRestrictedRootDoesNotKeepACopyOfItsChildOpen
+  test: TestOwnTreeMayHaveOldPassword

@@ -44,20 +44,20 @@
 
 - promise: A value file has the name of its znode.
   file: cmd/internal/data/location/value_file.go
-  old: ' || filepath.Base(l.Path) != ops.Base(other.Path)'
-  new: ' || filepath.Base(l.Path)+ops.Base(other.Path) == ""'
+  old: ' || !l.isNamedLike(other)'
+  new: ''
   package: ./cmd/internal/znode
   test: TestScript/cli/value_files
 
 - promise: A value file is not downloaded as a directory.
-  file: cmd/internal/znode/internal/transfer/copy.go
-  old: 'if isValueToFileName(ctx, from, to) {'
-  new: 'if false {'
+  file: cmd/internal/znode/internal/transfer/download.go
+  old: 'if kind == "" || '
+  new: 'if true || '
   package: ./cmd/internal/znode
   test: TestScript/cli/value_files
 
 - promise: The hint for a value file keeps the ensemble of its location.
-  file: cmd/internal/data/location/location.go
+  file: cmd/internal/data/location/plain_file.go
   old: 'other.Addressed(hint.With(path, hints.File(l.Path)))'
   new: 'hint.With(path, hints.File(l.Path))'
   package: ./cmd
