@@ -116,12 +116,12 @@ func (i *importer) planCreation(ctx context.Context, z Node) ([]wire.ACL, error)
 // checkMirror fails if the new znode n comes from a mirror that may have private znodes, and every client could read
 // it although the user has not chosen its ACL.
 func (i *importer) checkMirror(n sourceNode, t task) error {
-	usesDefaults := i.conn.InheritsACL() && i.MapACL == nil && !i.Ignore.ACL
+	usesDefaults := i.conn.InheritsACL() && i.MapACL == nil && !i.Ignore.ACL && !i.from.dropsACLs
 	if !n.mayBePrivate || t.action != Create || !usesDefaults || ops.WorldPerms(n.ACL)&wire.PermRead == 0 {
 		return nil
 	}
 
-	return errtext.New(ops.ErrInvalidACL, "refused: the source is from a mirror, which has no ACLs but may have private znodes, so every client could read %s; "+
+	return errtext.New(ops.ErrInvalidACL, "refused: the source is from a mirror, which has no ACLs but may hold secrets, and every client could read %s; "+
 		"nothing was changed: pass --default-acl auth::cdrwa to keep the znodes private, or --default-acl world:anyone:cdrwa to open them", n.Path)
 }
 
@@ -294,13 +294,13 @@ func (i *importer) reportACLs() {
 		i.warn("%s keeps its restricted ACL, although it is open to every client in the source", i.firstKept)
 	}
 	if i.firstClosed != "" {
-		i.warn("%s is open to every client in the source, but its new parent is restricted, so it gets the ACL of a new znode; with --default-acl world:anyone:cdrwa, such znodes stay open", i.firstClosed)
+		i.warn("%s is open to every client in the source, but its new parent is private, so it gets the ACL of a new znode; with --default-acl world:anyone:cdrwa, such znodes stay open", i.firstClosed)
 	}
 
 	switch {
 	case i.firstLeftOpen == "":
 	case i.conn.InheritsACL():
-		i.warn("%s is open to every client, as in the source, although its parent is restricted; use acl set to change that", i.firstLeftOpen)
+		i.warn("%s is open to every client, as in the source, although its parent is private; use acl set to change that", i.firstLeftOpen)
 	default:
 		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstLeftOpen)
 	}

@@ -220,7 +220,7 @@ func (p *Plan) Unread() error { return p.importer.failures.OrNil() }
 
 // Run executes the plan. It changes or deletes a znode only at the version that was compared, and otherwise
 // fails with [ErrConflict]. If the source has changed since the comparison, it fails with [ErrEdited]. After
-// writing, it returns [Plan.Unread].
+// writing, it returns [Plan.Unread]. Unlike [Apply], it does not fail for a [CounterReport.Fatal] loss of counters.
 func (p *Plan) Run(ctx context.Context) error {
 	if err := p.importer.write(ctx); err != nil {
 		return err

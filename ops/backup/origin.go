@@ -15,6 +15,7 @@ type origin struct {
 	isLive    bool // this process has read the tree from an ensemble
 	isCustom  bool // the tree is implemented outside this package, and records no chroot
 	omitsACLs bool // the ACLs of some znodes are unknown
+	dropsACLs bool // the caller has asked [Without] to drop them
 
 	stable, mixed bool // from the end record of a file, once an iteration has reached it
 }
@@ -38,7 +39,9 @@ func (f *Folder) origin() origin {
 
 func (f *filteredTree) origin() origin {
 	o := originOf(f.Tree)
-	o.omitsACLs = o.omitsACLs || f.ignore.ACL
+	if f.ignore.ACL {
+		o.omitsACLs, o.dropsACLs = true, true
+	}
 	return o
 }
 

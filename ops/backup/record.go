@@ -62,13 +62,12 @@ func (n *Node) effectiveACL() []ops.ACL {
 	return n.ACL
 }
 
-// dropACL forgets everything about the ACL of n.
+// dropACL forgets the ACL of n. A later import of a copy must still know whether n may be private.
 func (n *Node) dropACL() {
 	n.ACL = nil
 	n.AnyACL = true
 	n.listsACL = false
 	n.isExplicit = false
-	n.mayBePrivate = false
 }
 
 // record is one unit of an export file: the header, a znode, or the end record.

@@ -125,19 +125,22 @@ func (o *copyOutcome) leaks() bool {
 
 	for name, z := range o.got {
 		isPublished := o.want[name].kind == 'P' && z.isReadable() && z.value == o.want[name].value
-		keepsOwnACL := !o.isNew(name) && (!o.hasACLs() || o.flag == "ignore-acl")
-		if isPublished && !keepsOwnACL && !o.asksToPublish(name) {
+		if isPublished && !o.updatesWithoutACL(name) && !o.asksToPublish(name) {
 			return true
 		}
 	}
 	return false
 }
 
-// asksToPublish reports whether the flag asks to give the new znode name an ACL that may be open.
+// updatesWithoutACL reports whether name exists already, and the source has no ACL for it. The znode then keeps its own
+// ACL, as it would with the set command, so the owner of the destination has decided who reads the value.
+func (o *copyOutcome) updatesWithoutACL(name string) bool { return !o.isNew(name) && !o.hasACLs() }
+
+// asksToPublish reports whether the flag asks for an ACL for name that may be open.
 func (o *copyOutcome) asksToPublish(name string) bool {
 	switch o.flag {
 	case "ignore-acl":
-		return o.command == "cp" || !o.hasACLs()
+		return o.command == "cp" || !o.hasACLs() || !o.isNew(name)
 	case "default-open":
 		return name == "/a/y" || !o.hasACLs()
 	}

@@ -100,8 +100,8 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	if err == nil {
 		err = m.markFinished()
 	}
-	if err == nil && opts.Privacy == WorldReadable { // only now, because earlier files may have been private
-		err = m.written.remove(folder.PrivateMark)
+	if err == nil {
+		err = m.clearPrivateMark()
 	}
 	if err == nil {
 		m.pzxid = m.written.pzxid()

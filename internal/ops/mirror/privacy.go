@@ -3,7 +3,9 @@ package mirror
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"github.com/zooctl/zooctl/internal/ops/folder"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -34,4 +36,13 @@ func PrivacyOf(ctx context.Context, c *ops.Conn, top string, hasLogin bool) Priv
 		return MayBePrivate
 	}
 	return WorldReadable
+}
+
+// clearPrivateMark removes the mark of an earlier mirror, once all its files have been replaced. The file of an
+// unreadable znode is kept, and so is the mark.
+func (m *Mirror) clearPrivateMark() error {
+	if m.opts.Privacy != WorldReadable || len(slices.Collect(m.watcher.Denied())) > 0 {
+		return nil
+	}
+	return m.written.remove(folder.PrivateMark)
 }
