@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"hash"
+	"slices"
 
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -28,6 +29,9 @@ type finishedImport struct {
 	sourceHash hash.Hash // hash of the source; nil without a Memory or a session identity
 	mzxids     []int64   // mzxids of the unreadable znodes; 0 means unknown
 
+	acl     []ops.ACL // of the znode that was hashed last
+	aclText string
+
 	skipsCounters bool // this import skips the counter of a znode that it may be unable to read afterwards
 }
 
@@ -47,7 +51,13 @@ func (i *importer) hashNode(n Node, now comparison) {
 		i.earlierImport.sourceHash = sha256.New()
 		_, _ = fmt.Fprintf(i.earlierImport.sourceHash, "%q", i.digestIdentities) // writes to a hash never fail
 	}
-	_, _ = fmt.Fprintf(i.earlierImport.sourceHash, "%q %q %q\n", n.Path, n.Data, n.ACL)
+
+	// Formatting an ACL is slow, and most znodes have the ACL of the previous one.
+	earlier := &i.earlierImport
+	if earlier.aclText == "" || !slices.Equal(n.ACL, earlier.acl) {
+		earlier.acl, earlier.aclText = n.ACL, fmt.Sprintf("%q", n.ACL)
+	}
+	_, _ = fmt.Fprintf(earlier.sourceHash, "%q %q %s\n", n.Path, n.Data, earlier.aclText)
 }
 
 func (i *importer) memoryKey() string { return hex.EncodeToString(i.earlierImport.sourceHash.Sum(nil)) }

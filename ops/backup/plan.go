@@ -172,7 +172,7 @@ func (i *importer) sourceChecksum(n Node) uint64 {
 		_ = h.WriteByte(0)
 	}
 	for _, e := range n.ACL {
-		_, _ = h.WriteString(ops.FormatACL(e))
+		maphash.WriteComparable(&h, e)
 	}
 	return h.Sum64()
 }

@@ -28,7 +28,7 @@ func yamlRecordDecoder(in *bufio.Reader, limit *limitedReader, maxValue int) fun
 			limit.err = lines.err
 		}
 		if err == nil && len(doc.Content) > 0 {
-			err = r.fromYAML(doc.Content[0])
+			err = lines.decode(r, doc.Content[0])
 		}
 		if err == nil || errors.Is(err, io.EOF) {
 			return err
@@ -41,6 +41,17 @@ func yamlRecordDecoder(in *bufio.Reader, limit *limitedReader, maxValue int) fun
 		}
 		return lines.pasted.Explain(err)
 	}
+}
+
+// decode decodes the document n, which may be the marker of a simple record.
+func (y *yamlLineChecker) decode(r *record, n *yaml.Node) error {
+	if n.Kind != yaml.ScalarNode || n.Value != simpleMarker || len(y.simple) == 0 {
+		return r.fromYAML(n)
+	}
+
+	*r = y.simple[0]
+	y.simple = slices.Delete(y.simple, 0, 1)
+	return nil
 }
 
 // yamlFields are the names of the fields of a record.
@@ -166,6 +177,11 @@ type yamlLineChecker struct {
 	aclItems   int  // counted separately, since an ACL may be as large as a value
 	pasted     yamltext.PasteChecker
 	err        error
+
+	// See [yamlLineChecker.skipSimpleRecord].
+	atDocumentStart bool
+	unread          [][]byte
+	simple          []record
 }
 
 // droppedValueRegexp matches an unquoted data field that YAML would read as a comment (such as #ff0000), an
@@ -174,15 +190,8 @@ var droppedValueRegexp = lazyregexp.New(`^data:[ \t]+(#\S|!\s|[{\[])`)
 
 func (y *yamlLineChecker) Read(p []byte) (int, error) {
 	if len(y.pending) == 0 && y.err == nil {
-		line, err := y.in.ReadBytes('\n')
-		if len(line) == 0 {
+		if err := y.fill(); err != nil {
 			return 0, err
-		}
-		y.lineNumber++
-		y.pending = line
-		y.pasted.Scan(line)
-		if err := y.checkLine(line); err != nil {
-			y.err = fmt.Errorf("line %d: %w", y.lineNumber, err)
 		}
 	}
 	if y.err != nil {
@@ -192,6 +201,40 @@ func (y *yamlLineChecker) Read(p []byte) (int, error) {
 	n := copy(p, y.pending)
 	y.pending = y.pending[n:]
 	return n, nil
+}
+
+// fill stores the next line, or the marker of a simple record, in y.pending. It returns an error at the end of the input.
+func (y *yamlLineChecker) fill() (err error) {
+	if y.atDocumentStart {
+		y.atDocumentStart = false
+		if marker := y.skipSimpleRecord(); marker != nil {
+			y.lineNumber += len(marker) - len(simpleMarker)
+			y.pending = marker
+			y.pasted.Scan(marker)
+			return nil
+		}
+	}
+
+	var line []byte
+	if len(y.unread) > 0 {
+		line = y.unread[0]
+		y.unread = slices.Delete(y.unread, 0, 1)
+	}
+	if len(line) == 0 {
+		line, err = y.in.ReadBytes('\n')
+	}
+	if len(line) == 0 {
+		return err
+	}
+
+	y.lineNumber++
+	y.pending = line
+	y.atDocumentStart = string(line) == "---\n"
+	y.pasted.Scan(line)
+	if err := y.checkLine(line); err != nil {
+		y.err = fmt.Errorf("line %d: %w", y.lineNumber, err)
+	}
+	return nil
 }
 
 func (y *yamlLineChecker) checkLine(line []byte) error {

@@ -178,6 +178,12 @@ func (r *record) toNode(maxValue int) (Node, error) {
 		return n, err
 	}
 
+	// An export lists this ACL for every open znode below a private one.
+	if len(r.ACL) == 1 && r.ACL[0] == "world:anyone:cdrwa" {
+		n.ACL, n.listsACL = wire.WorldACL(), true
+		return n, nil
+	}
+
 	for _, s := range r.ACL {
 		e, err := ops.ParseFormattedACL(s)
 		if err != nil {
