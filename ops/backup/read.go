@@ -113,10 +113,16 @@ func (rd *exportReader) readHeader() error {
 }
 
 // jsonRecordDecoder returns a function that decodes the next JSON object.
-func jsonRecordDecoder(in io.Reader) func(*record) error {
-	dec := json.NewDecoder(in)
+func jsonRecordDecoder(in *bufio.Reader) func(*record) error {
+	lines := &jsonLines{in: in}
+	dec := json.NewDecoder(lines)
 	dec.DisallowUnknownFields()
+
 	return func(r *record) error {
+		if lines.readSimpleRecord(dec, r) {
+			return nil
+		}
+
 		before := dec.InputOffset()
 		err := dec.Decode(r)
 		if err != nil && dec.InputOffset() > before { // the decoder consumed a complete value, so the syntax is valid
