@@ -80,6 +80,9 @@ type inheritance struct {
 func (i *importer) chooseNewACL(ctx context.Context, n *sourceNode, t *task) error {
 	facts := i.factsOf(*n)
 	facts.unspecified = n.inherits || n.usesDefaultACL
+	if n.hasOwnEntries { // a new znode gets these entries even if the import ignores ACLs
+		facts.open = n.isOpen && !isRestricted(n.ACL)
+	}
 	facts.parentClosed = i.parentTask(n.Path).closed
 	if chooseACL(facts) != useNewZnodeACL {
 		return nil

@@ -47,7 +47,7 @@ var copyLimits = []struct {
 }{
 	{"inexact", "a chroot's root, a data directory and the files of d9039d954 do not record a private parent, so an open root inherits", func(o *copyOutcome) bool {
 		recordsNoParent := o.origin == "chroot-root" || strings.HasPrefix(o.carrier, "disk") || strings.HasPrefix(o.carrier, "d9039d954")
-		return recordsNoParent && o.code == 0 && o.want[""].kind == 'O' && o.got[""].kind == 'D'
+		return recordsNoParent && o.code == 0 && o.want[""].kind == 'O' && !o.got[""].isOpen()
 	}},
 	{"public", "a root with further entries keeps its ACL inside a hand-made directory", func(o *copyOutcome) bool {
 		return o.carrier == "nested-dir" && o.got[""].kind == 'E'

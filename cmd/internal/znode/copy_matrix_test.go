@@ -59,6 +59,7 @@ func TestCopyExamples(t *testing.T) {
 		"open,deep,private,dir,-,same,private,private,-,admin,apply,-",
 		"open,deep,private,dir,-,same,missing,private,-,admin,import,-",
 		"open,deep,private,nested-dir,-,elsewhere,missing,private,-,admin,apply,-",
+		"entry,top,private,json,-,elsewhere,missing,private,-,admin,import,ignore-acl",
 		"open,deep,open,mv,-,elsewhere,missing,private,-,admin,mv,-",
 		"private-child,deep,open,yaml+json,added,same,missing,open,-,admin,import,-",
 		"private-child,deep,open,mirror,-,same,missing,open,-,admin,go,-",
