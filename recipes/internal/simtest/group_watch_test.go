@@ -73,7 +73,7 @@ func TestGroupWatchKeepsDeliveringWholeTransactionsOfValues(t *testing.T) {
 				w.Failf("got the list %q, want %d members with equal data", list, len(ids))
 			}
 		}
-	})
+	}, sim.MultiRead)
 }
 
 func TestGroupWatchKeepsDeliveringWholeHandovers(t *testing.T) {
@@ -94,7 +94,7 @@ func TestGroupWatchKeepsDeliveringWholeHandovers(t *testing.T) {
 				w.Failf("got the members %q, want %d", idsOf(list), size)
 			}
 		}
-	})
+	}, sim.PersistentWatches)
 }
 
 func TestGroupWatchShowsNoHalfOfHandoversThatAreTooFastToRead(t *testing.T) {

@@ -198,7 +198,7 @@ func TestSuperviseGivesUpASessionOnlyAfterASessionTimeoutWithoutAServer(t *testi
 
 		await.Sleep(ctx, time.Minute)
 		task.expect(w, "after a long outage", 2, true)
-	})
+	}, sim.ResumableSessions)
 }
 
 // A cleanup gives up one session timeout after it has sent its request. The session must end by then, although the
@@ -215,7 +215,7 @@ func TestSuperviseCountsAnOutageFromTheFirstUnansweredRequest(t *testing.T) {
 		task.expect(w, "just before the session timeout", 1, true)
 		await.Sleep(ctx, 2*time.Second)
 		task.expect(w, "just after the session timeout", 1, false)
-	})
+	}, sim.ResumableSessions)
 }
 
 func TestSuperviseEndsAnOutageOnlyForAConnectionThatAnswers(t *testing.T) {
@@ -243,7 +243,7 @@ func TestSuperviseEndsAnOutageOnlyForAConnectionThatAnswers(t *testing.T) {
 		await.Sleep(ctx, sim.SessionTimeout+2*time.Second)
 		answered.expect(w, "after two short outages", 1, true)
 		unanswered.expect(w, "after one long outage", 1, false)
-	})
+	}, sim.ResumableSessions)
 }
 
 func TestSuperviseWaitsForTheFirstSessionUnlessItHasAStartTimeout(t *testing.T) {
