@@ -32,6 +32,11 @@ func (l Location) ExplainPlainFile(ctx context.Context, other Location, hint hin
 		return err
 	}
 
+	// An error with a hint already says what the file is, such as a server's snapshot.
+	if bad.Hint != "" {
+		return err
+	}
+
 	// Storing a damaged export would replace the value that the user wants to restore.
 	limit := other.Ensemble.MaxValue(ctx)
 	data, ok := l.readStart(limit + 1)
@@ -39,19 +44,14 @@ func (l Location) ExplainPlainFile(ctx context.Context, other Location, hint hin
 		return err
 	}
 
-	isTooLarge := len(data) > limit
 	if l.AcceptsValueFile {
 		bad.Err = errtext.New(bad.Err, "%s", l.whyNoValue(other, data, limit, bad.Err))
 	}
 
-	switch {
-	case bad.Hint != "":
-	case isTooLarge:
+	if len(data) > limit {
 		bad.Hint = "if the file is a single value, and the servers have a larger jute.maxbuffer, pass that limit with --maxbuffer"
-	default:
-		if path, known := l.znodeForValue(ctx, other); known {
-			bad.Hint = other.Addressed(hint.With(path, hints.File(l.Path)))
-		}
+	} else if path, known := l.znodeForValue(ctx, other); known {
+		bad.Hint = other.Addressed(hint.With(path, hints.File(l.Path)))
 	}
 	return err
 }
