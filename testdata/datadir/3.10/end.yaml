@@ -12,6 +12,7 @@ data: "124"
 path: /app/größe
 data_b64: AP8gYmluYXJ5
 acl: ['world:anyone:r']
+explicit_acls: true
 ---
 path: /app/last0
 data: end
@@ -40,6 +41,7 @@ no_data: true
 path: /app/secret
 data: s
 acl: ['digest:ann:IldhE0dfyOIqH/j6qx0JALTbX4E=:cdrwa', 'world:anyone:r']
+explicit_acls: true
 ---
 path: /crate
 ---

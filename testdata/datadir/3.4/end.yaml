@@ -12,6 +12,7 @@ data: "124"
 path: /app/größe
 data_b64: AP8gYmluYXJ5
 acl: ['world:anyone:r']
+explicit_acls: true
 ---
 path: /app/last0
 data: end
@@ -31,6 +32,7 @@ no_data: true
 path: /app/secret
 data: s
 acl: ['world:anyone:r', 'digest:ann:IldhE0dfyOIqH/j6qx0JALTbX4E=:cdrwa']
+explicit_acls: true
 ---
 end: 10
 stable: false

@@ -15,6 +15,7 @@ data: "24"
 path: /app/größe
 data_b64: AP8gYmluYXJ5
 acl: ['world:anyone:r']
+explicit_acls: true
 ---
 path: /app/jobs
 sequence: 2
@@ -31,6 +32,7 @@ no_data: true
 path: /app/secret
 data: s
 acl: ['digest:ann:IldhE0dfyOIqH/j6qx0JALTbX4E=:cdrwa', 'world:anyone:r']
+explicit_acls: true
 ---
 path: /crate
 ---
