@@ -49,7 +49,11 @@ func ExampleWatch() {
 	defer cancel()
 	startService := sync.OnceFunc(func() {
 		me := group.Member{ID: "api1", Data: []byte("10.0.0.8:8080")}
-		service.Go(func() { _ = me.Stay(ctx, conn, "/services/api") })
+		service.Go(func() {
+			if err := me.Stay(ctx, conn, "/services/api"); ctx.Err() == nil {
+				log.Fatal(err)
+			}
+		})
 	})
 
 	err := group.Watch(ctx, conn, "/services/api", func(members []group.Entry) {
@@ -60,10 +64,11 @@ func ExampleWatch() {
 		}
 		startService()
 	})
-	fmt.Println(err)
+	if ctx.Err() == nil {
+		log.Fatal(err)
+	}
 	// Output:
 	// 0 members
 	// 1 members
 	// api1 10.0.0.8:8080
-	// context canceled
 }
