@@ -97,8 +97,10 @@ func (f *taskFollower) check() {
 	want := f.spec.viewOf(f.tree)
 	isCurrent := func() bool { return f.view != nil && *f.view == want }
 
-	// While the task waits for a retry, its other session makes it look idle.
-	if !isCurrent() && f.process.wasDisconnected {
+	// While one session waits to reconnect, the other makes the follower look idle. ZooKeeper 3.5 also causes a
+	// reconnect before the first view, because it hangs up on a request for a persistent watch.
+	mayBeReconnecting := f.process.wasDisconnected || f.view == nil
+	if !isCurrent() && mayBeReconnecting {
 		f.sleep(pollSeconds * time.Second)
 	}
 
